@@ -9,11 +9,11 @@
 import { Socket } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { giveCopy } from './backup/seed/donor.ts';
-import { type Progress, withProgressFile } from './backup/seed/progress.ts';
-import { takeCopy } from './backup/seed/recipient.ts';
-import { askForCopy, secured } from './backup/seed/wire.ts';
-import { takeClone } from './backup/servers/mysql/take.ts';
+import { giveCopy } from './backup/mysql/seed/donor.ts';
+import { type Progress, withProgressFile } from './backup/mysql/seed/progress.ts';
+import { takeCopy } from './backup/mysql/seed/recipient.ts';
+import { askForCopy, secured } from './backup/mysql/seed/wire.ts';
+import { takeClone } from './backup/mysql/servers/mysql/take.ts';
 import { systemClock } from './host/clock/system.ts';
 import { diskFiles } from './host/files/disk.ts';
 import { createHttp } from './host/http/node.ts';

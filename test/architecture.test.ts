@@ -4,7 +4,19 @@ import { circles, type Import, reach, readGraph, sources, textOf } from './suppo
 
 /** A folder imports only from those after it. */
 const order = [
-  ...['cli', 'up', 'fleet', 'image', 'upgrade', 'backup', 'daemon', 'status', 'services', 'engine'],
+  ...[
+    'cli',
+    'up',
+    'fleet',
+    'image',
+    'upgrade',
+    'moving-in',
+    'backup',
+    'daemon',
+    'status',
+    'services',
+    'engine',
+  ],
   ...['failover', 'providers', 'cluster', 'tls', 'config', 'host', 'model', 'lib'],
 ];
 
@@ -52,7 +64,8 @@ const containing = (some: Files, pattern: RegExp): Files =>
 
 const openingComment = (file: string): string => /^\/\*[\s\S]*?\*\//.exec(textOf(file))?.[0] ?? '';
 
-const reports = (): Files => files('status/(overview|reports)/', 'backup/report/', 'up/report/');
+const reports = (): Files =>
+  files('status/(overview|reports)/', 'backup/report/', 'moving-in/report', 'up/report/');
 
 const pure = (): Files => [
   ...new Set([
@@ -133,7 +146,7 @@ describe('architecture', () => {
   it('TCP requests go through host/tcp, so that each has a deadline and a size limit', () => {
     // Copies, SQL and systemd have their own protocols, and Node reads a pipe as a Socket.
     const exempt = [
-      'backup/seed/wire.ts',
+      'backup/mysql/seed/wire.ts',
       'copy.ts',
       'host/sql/tls.ts',
       'host/units/bus.ts',
@@ -189,7 +202,44 @@ describe('architecture', () => {
     expect(
       containing(generic, /\b(mysql|mariadb|orchestrator|zookeeper|bookkeeper|broker|pulsar)\b/i),
     ).toEqual([]);
-    expect(imports(outside('services/'), files('services/.*/'))).toEqual([]);
+  });
+
+  it("a service's files are imported only by services, and by folders that are named after it", () => {
+    expect(imports(outside('services/', 'moving-in/mysql/'), files('services/.*/'))).toEqual([]);
+    expect(imports(files('moving-in/mysql/'), files('services/(?!mysql/).*/'))).toEqual([]);
+    expect(containing(files('services/[^/]+$'), /^export (type )?(\*|\{[^}]*\}) from/m)).toEqual([]);
+  });
+
+  it('commands reach backups through their verbs, and the two implementations do not know each other', () => {
+    // `backup open` needs no configuration, and `--to` is parsed before any is read.
+    const direct = files('backup/mysql/(jobs/backup-open|binlogs/to).ts');
+    const [mysql, pgbackrest] = [files('backup/mysql/'), files('backup/pgbackrest/')];
+    expect(imports(files('cli/'), without([...mysql, ...pgbackrest], direct))).toEqual([]);
+    expect([...imports(mysql, pgbackrest), ...imports(pgbackrest, mysql)]).toEqual([]);
+    expect(valueImports(files('backup/(runner|store|report)/'), [...mysql, ...pgbackrest])).toEqual([]);
+  });
+
+  it('reports and notes are read through their declarations, so that a misspelt field does not compile', () => {
+    const rawReport = /\b(status|own|host)\??\.services\??\.?\[|\bpublished(Before)?\??\.?\[/;
+    // These hand a service's whole report on.
+    const passing = [
+      'model/report.ts',
+      'failover/drill/world.ts',
+      'services/mysql/upgrade/desired.ts',
+      'up/lane.ts',
+    ];
+    expect(containing(outside(...passing), rawReport)).toEqual([]);
+    expect(containing(all, /\b(state|before)\.notes\b/)).toEqual([
+      'src/daemon/wiring/guard.ts',
+      'src/engine/apply/rename.ts',
+      'src/model/note.ts',
+    ]);
+    expect(containing(outside('model/note.ts'), /\bas (Published|NoteWrites)\b/)).toEqual([]);
+  });
+
+  it('a delay doubles in one place, and the daemon starts its loops in one', () => {
+    expect(containing(all, /\* 2 \*\* (?!\d)/)).toEqual(['src/lib/backoff.ts']);
+    expect(containing(files('daemon/', 'failover/guard/'), /\bvoid [\w.?#]*(run|watch\w*)\(/)).toEqual([]);
   });
 
   it('the failover protocol sends no statement: a driver does, so that another database can use it', () => {

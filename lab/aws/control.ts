@@ -1,6 +1,6 @@
 /** The commands that the emulator's process obeys, and what each takes and gives. */
+
 import type { Change } from './front-door/moto-link.ts';
-import type { IamPolicy } from './front-door/policy.ts';
 import type { SavedState } from './front-door/state.ts';
 import type { Announced, InstanceIdentity } from './metadata/identities.ts';
 import type {
@@ -9,6 +9,7 @@ import type {
   Fault,
   FaultMatch,
   FaultRecord,
+  IamPolicy,
   LifecycleOptions,
   LifecycleRecord,
   UnknownAction,

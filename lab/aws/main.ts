@@ -1,15 +1,17 @@
 /** The emulator's process: front door, metadata and moto, where it was started; obeys the control socket. */
+
 import { rmSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import { type AddressInfo, createServer as createSocket } from 'node:net';
 import { join } from 'node:path';
 import { socketName } from './control.ts';
 import { controlListener } from './control-listener.ts';
-import { bed, type Door } from './front-door/context.ts';
+import type { Door } from './front-door/context.ts';
 import { doorListener } from './front-door/door.ts';
 import { FaultRegistry } from './front-door/faults.ts';
 import { CallLog } from './front-door/log.ts';
 import { MotoLink } from './front-door/moto-link.ts';
+import { bed } from './front-door/request.ts';
 import { DoorState } from './front-door/state.ts';
 import { handlersOf } from './handlers.ts';
 import { Identities } from './metadata/identities.ts';

@@ -1,7 +1,7 @@
 /** What a test may say to the emulated AWS: faults, calls, lifecycle, the world. */
 
 import type { ChildProcess } from 'node:child_process';
-import type { IamPolicy } from './front-door/policy.ts';
+
 import type { Announced } from './metadata/identities.ts';
 import type { Clients } from './world/clients.ts';
 
@@ -285,4 +285,15 @@ export interface Aws {
   /** An empty world without faults, calls and unknown actions. */
   reset(): Promise<void>;
   stop(): Promise<void>;
+}
+
+/** An identity-based policy as `agent iam-policy` prints it. */
+export interface IamPolicy {
+  readonly Statement: readonly {
+    readonly Action: readonly string[];
+    readonly Resource: string | readonly string[];
+    readonly Condition?: {
+      readonly [operator: string]: { readonly [key: string]: string | readonly string[] };
+    };
+  }[];
 }

@@ -1,7 +1,7 @@
 /** A standby cluster and its source on hosts. */
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
-import type { CutoverReport } from '../../src/backup/report/cutover.ts';
+import type { CutoverReport } from '../../src/moving-in/report.ts';
 import { isLeading } from '../../src/services/mysql/source/statements.ts';
 import type { Host } from '../bed/index.ts';
 import type { Notes } from '../client/books.ts';

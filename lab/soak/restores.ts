@@ -1,5 +1,5 @@
 /** `restores|tables|moving-in [--count N]`: random histories of one server, each restored to a random moment, restored table by table, or moved in. `--seed` is that of the first. */
-import type { DialectName } from '../../src/backup/full/manifest.ts';
+import type { DialectName } from '../../src/backup/mysql/full/manifest.ts';
 import type { Played } from '../../test/support/histories/play.ts';
 import { optionsOf } from './options.ts';
 

@@ -4,12 +4,12 @@ import { didYouMean } from '../lib/suggest.ts';
 import { type Exit, exitCodes, OperatorError } from '../model/errors.ts';
 import type { LogLevel } from '../model/log.ts';
 import { reloadAgent, startAgent } from '../model/remedies.ts';
+import { UsageError } from '../model/usage-error.ts';
 import { type CommandContext, type CommandEntry, type Options, optionFlag, optionText } from './command.ts';
 import { describeFailure } from './failure.ts';
 import { commandHelp, overview } from './help.ts';
 import { checkArguments, findVerb, parseOptions } from './parse.ts';
 import { isDirectory } from './paths.ts';
-import { UsageError } from './usage-error.ts';
 
 /** Commands of other tools, and their equivalents here. The nearest spelling would suggest the wrong command. */
 const otherVerbs: ReadonlyMap<string, string> = new Map([

@@ -4,8 +4,8 @@ import { parseArgs } from 'node:util';
 import { didYouMean } from '../lib/suggest.ts';
 import { OperatorError } from '../model/errors.ts';
 import { logLevels } from '../model/log.ts';
+import { UsageError } from '../model/usage-error.ts';
 import { type Command, type OptionSpec, type Options, valued } from './command.ts';
-import { UsageError } from './usage-error.ts';
 
 export const globalOptions: readonly OptionSpec[] = [
   valued(

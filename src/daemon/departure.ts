@@ -2,8 +2,10 @@
  * Notices within seconds that the Auto Scaling group is removing this host. A load balancer stops sending clients to a
  * leaving primary, and the next regular reading of the group may be a minute away.
  */
+
 import type { Clock } from '../host/clock/port.ts';
 import type { Wakeups } from '../host/clock/wakeups.ts';
+import { repeat } from '../lib/poll.ts';
 import type { CallContext } from '../model/call.ts';
 import type { AgentConfig } from '../model/config.ts';
 import type { Facts } from '../model/facts.ts';
@@ -39,14 +41,13 @@ const knownForMs = ({ facts }: DepartureDeps['agent']): number => {
 export const watchDeparture = async (deps: DepartureDeps, signal: AbortSignal): Promise<void> => {
   const { clock, wakeups, agent, departs } = deps;
   let renewed = -drainingEveryMs;
-  while (!signal.aborted) {
-    await clock.sleep(askedEveryMs, signal).catch(() => undefined);
+  await repeat({ everyMs: askedEveryMs, isDelayed: true, clock, signal }, async () => {
     const isNews = clock.now().mono - renewed >= knownForMs(agent);
-    if (signal.aborted || agent.config.cluster.terminationHook === undefined || !isNews) continue;
+    if (agent.config.cluster.terminationHook === undefined || !isNews) return;
     // Without an answer, the next regular reading of the group will show the departure.
-    if (!(await departs({ signal, deadlineMs: askedEveryMs }).catch(() => false))) continue;
+    if (!(await departs({ signal, deadlineMs: askedEveryMs }).catch(() => false))) return;
     renewed = clock.now().mono;
     agent.assembled?.cycle.renew();
     wakeups.wake('the Auto Scaling group is removing this host');
-  }
+  });
 };

@@ -9,20 +9,21 @@ import type { Guard, GuardDeps } from '../failover/guard/guard.ts';
 import { epochsReport } from '../failover/history/epochs.ts';
 import type { JournaledEvent } from '../failover/hooks/inbox/journal.ts';
 import { InboxWatch } from '../failover/hooks/inbox/watch.ts';
-import { defaultTerms } from '../failover/lease/terms.ts';
 import type { Clock } from '../host/clock/port.ts';
 import { Wakeups } from '../host/clock/wakeups.ts';
 import type { StateHolder } from '../host/state/holder.ts';
 import type { Paths } from '../model/config.ts';
+import { defaultTerms } from '../model/lease.ts';
 import type { Log } from '../model/log.ts';
 import type { Outcome } from '../model/plan.ts';
 import { besideHealth } from '../status/reports/sentence.ts';
 import type { RunningAgent } from './agent.ts';
 import { Alerts } from './alerts/alerts.ts';
-import { type DepartureDeps, watchDeparture } from './departure.ts';
+import type { DepartureDeps } from './departure.ts';
 import { openListeners } from './http/listeners.ts';
 import type { Control } from './http/routes.ts';
 import { Loop, type LoopDeps } from './loop.ts';
+import { runLoops } from './loops.ts';
 import { ClusterPauses, type ClusterPausesDeps } from './operations/cluster-pause.ts';
 import { controlOf, withClusterCommands } from './operations/control.ts';
 import { copiesOf } from './operations/copies.ts';
@@ -37,7 +38,6 @@ import { Switchover } from './operations/switchover.ts';
 import { WindowSwitchover } from './operations/switchover-in-window.ts';
 import { TerminationSwitchover } from './operations/switchover-on-termination.ts';
 import { Upgrade } from './operations/upgrade.ts';
-import { watchPrimary } from './primary-watch.ts';
 import { Reloads } from './reloads.ts';
 import { DataSize } from './status/data-size.ts';
 import { ImageCheck, imageCheckFile } from './status/image.ts';
@@ -184,16 +184,6 @@ const loopDepsOf = (
   present: () => ({ config: agent.config, cycle: agent }),
 });
 
-/** Runs the guard, also while the last cycle ends. Returns the function that stops it. A guard that fails ends the daemon. */
-const keepGuarding = (guard: Guard): (() => Promise<void>) => {
-  const stop = new AbortController();
-  const running = guard.run(stop.signal);
-  return () => {
-    stop.abort();
-    return running;
-  };
-};
-
 /** Runs until the signal aborts. The caller holds the lock. Rejects only if the daemon could not start. */
 export const runDaemon = async (deps: DaemonDeps, signal: AbortSignal): Promise<void> => {
   const { clock, log, agent, paths } = deps;
@@ -243,26 +233,17 @@ export const runDaemon = async (deps: DaemonDeps, signal: AbortSignal): Promise<
     (error) => log.error({ err: error }, 'a request failed'),
     copiesOf({ agent, log, keys: () => view.peerKey()?.copyKeys() ?? [] }),
   );
-  const stopTicking = keepTicking(supervision, paths.runtime, readAgain);
-  const stopGuarding = keepGuarding(guard);
-  void upgrade.watch(board, signal);
-  void alerts.start();
-  void watchPrimary({ ...deps, wakeups }, signal);
-  void deps.volumes?.run(signal);
-  void watchDeparture({ clock, agent, wakeups, departs: deps.departs }, signal);
-  void notices.watch(() => agent.facts && termination.check(agent.facts), signal);
+  const cycles = new Loop({
+    ...loopDepsOf(deps, board, { alerts, imageCheck, overviews, termination, maintenance }),
+    wakeups,
+    supervision,
+    inbox,
+  });
+  const ticks = (until: AbortSignal) => keepTicking(supervision, paths.runtime, readAgain, until);
+  const parts = { ...deps, board, wakeups, cycles, guard, ticks, upgrade, alerts, notices, termination };
   try {
-    const loop = new Loop({
-      ...loopDepsOf(deps, board, { alerts, imageCheck, overviews, termination, maintenance }),
-      wakeups,
-      supervision,
-      inbox,
-    });
-    await loop.run(signal);
+    await runLoops(parts, signal, () => supervision.stopping());
   } finally {
-    supervision.stopping();
-    await stopGuarding();
-    stopTicking();
     removeHangupHandler();
     inbox.close();
     await listeners.close();

@@ -7,9 +7,10 @@ export interface BackoffRange {
   readonly capMs: number;
 }
 
-/**
- * Exponential, with jitter between half and all of the delay, so that hosts that failed together do not retry together.
- * `attempt` counts from 1; `random` is in [0, 1).
- */
+/** Doubles with each attempt, which counts from 1. */
+export const doublingMs = (range: BackoffRange, attempt: number): number =>
+  Math.min(range.capMs, range.firstMs * 2 ** (attempt - 1));
+
+/** Between half and all of that, so that hosts that failed together do not retry together. `random` is in [0, 1). */
 export const backoffMs = (range: BackoffRange, attempt: number, random: number): number =>
-  Math.round(Math.min(range.capMs, range.firstMs * 2 ** (attempt - 1)) * (0.5 + random / 2));
+  Math.round(doublingMs(range, attempt) * (0.5 + random / 2));

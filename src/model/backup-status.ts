@@ -12,7 +12,7 @@ export interface BackupJobStatus {
   /** The newest backup that can be restored; absent if there is none. */
   readonly newest?: { readonly id: string; readonly at: number };
   /** When the backup that this host is making began. It stays set if the run was killed. */
-  readonly making?: number;
+  readonly making?: number | undefined;
   /** The last backup that failed here, if there is no newer one. `source`: the primary that it went through; empty on a primary. */
   readonly failed?: { readonly at: number; readonly because: string; readonly source?: string };
   /** The last check of the target failed. */
@@ -20,13 +20,13 @@ export interface BackupJobStatus {
   /** After a failed backup, this host leaves the next one to other hosts until this time. */
   readonly rests?: number;
   /** Why no backup is taken from this host's server. */
-  readonly idle?: string;
+  readonly idle?: string | undefined;
   /** Since when this primary knows of no replica that could be backed up instead. */
   readonly alone?: number;
   /** Since when this primary sees that a backup is due. */
   readonly due?: number;
   /** Why this primary made the newest backup, and no replica. */
-  readonly instead?: string;
+  readonly instead?: string | undefined;
   /** What the last run found wrong with the archive after that backup. It stays until the next run, so that an alert goes out. */
   readonly gap?: { readonly after: string; readonly because: string } | undefined;
   /** What would keep a backup from being made or restored. */

@@ -3,7 +3,6 @@
 import type { ArbiterView } from './arbiter.ts';
 import type { Election, SwitchoverOrder } from './election.ts';
 import type { HostFacts } from './host.ts';
-import type { JsonObject } from './json.ts';
 import type { LeaseView } from './lease.ts';
 import type { Identity, MemberList } from './membership.ts';
 import type { Notice } from './notice.ts';
@@ -11,6 +10,7 @@ import type { PeerAnswer, RestartTicket } from './peer.ts';
 import type { PromotionOrder } from './promotion.ts';
 import type { Reading } from './reading.ts';
 import type { RebuildOrder } from './rebuild.ts';
+import type { ServiceReports } from './report.ts';
 import type { RoleRecord } from './roles.ts';
 import type { SecretBundle } from './secret.ts';
 import type { AgentState } from './state.ts';
@@ -53,7 +53,7 @@ export interface Facts {
   /** What each service's profile observed, by service name; only that profile reads its own. */
   readonly observed: { readonly [service: string]: unknown };
   /** What each service publishes to the other hosts, by service name. Any profile may read it, as it reads the peers'. */
-  readonly published?: { readonly [service: string]: JsonObject };
+  readonly published?: ServiceReports;
   /** What they published in the pass before. */
   readonly publishedBefore?: Facts['published'];
   /** Orchestrator's view of the cluster, requested after `roles` was read. Absent if no service here is an arbiter. */

@@ -5,6 +5,7 @@
 
 import type { JsonObject } from './json.ts';
 import type { StopSignal } from './program.ts';
+import type { HolderTerms } from './roles.ts';
 
 /** A probe that tests whether a writable server still commits. Its statements contain no secrets. */
 export interface WriteProbe {
@@ -96,3 +97,29 @@ export type LeaseView =
     }
   /** `closed`: the agent itself fenced the server, which has not been writable since. */
   | { readonly kind: 'none' | 'closed'; readonly because: string };
+
+export interface LeaseTerms extends HolderTerms {
+  /** P: how often the primary asks for a renewal. */
+  readonly pollMs: number;
+  /** D: the timeout of a request for a renewal. */
+  readonly deadlineMs: number;
+  /** G: worst pause of the event loop. */
+  readonly pauseMs: number;
+  /** M: the safety margin that the successor adds. */
+  readonly marginMs: number;
+  /** ρ: the fraction by which two hosts' monotonic clocks may drift apart. The kernel's limit is 500 ppm for each. */
+  readonly drift: number;
+}
+
+/** L, W, F and C must never grow from one version to the next. An epoch's entry records them, and outlives an upgrade. */
+export const defaultTerms: LeaseTerms = {
+  pollMs: 500,
+  deadlineMs: 700,
+  pauseMs: 500,
+  leaseMs: 3_000,
+  noticeMs: 1_500,
+  closeMs: 2_000,
+  staleMs: 0,
+  marginMs: 500,
+  drift: 0.001,
+};

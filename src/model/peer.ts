@@ -1,9 +1,9 @@
 /** The status that an agent publishes to the other agents on /peer. */
 
 import type { Ballot, SwitchoverOrder } from './election.ts';
-import type { JsonObject } from './json.ts';
 import type { ScheduledRestart } from './maintenance.ts';
 import type { Notice } from './notice.ts';
+import type { ServiceReports } from './report.ts';
 import type { Holder } from './roles.ts';
 import type { EffectsRecord } from './state.ts';
 import type { Inquiry } from './switchover.ts';
@@ -148,8 +148,8 @@ export interface PeerStatus {
   readonly alerts?: unknown;
   /** What the server is serving at this moment. Included only on request. */
   readonly serving?: Omit<Serving, 'because'>;
-  /** Per service, what its profile publishes (`mysql`: blank, gtid, …). */
-  readonly services: { readonly [service: string]: JsonObject };
+  /** What each service's profile publishes (docs/reference/reports.md). */
+  readonly services: ServiceReports;
 }
 
 /** The result of asking one peer. */
@@ -160,3 +160,9 @@ export interface PeerAnswer {
   readonly status?: PeerStatus;
   readonly because?: string;
 }
+
+/** A peer's status, however old. Undefined if it did not answer. */
+export const peerStatus = (
+  { peers }: { readonly peers: readonly PeerAnswer[] },
+  instance: string | undefined,
+): PeerStatus | undefined => peers.find((peer) => peer.instance === instance)?.status;

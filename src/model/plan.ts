@@ -30,9 +30,6 @@ export type Stop =
 /** Names the stage which reports that a stage's services keep their previous files, because the wanted ones fail. */
 export const settingsStage = (stage: string): string => `${stage}/settings`;
 
-/** The key of the state note that holds a stage's settings and the server's verdict on them. */
-export const validationNote = (stage: string): string => `${stage}.judged`;
-
 export interface PlannedStage {
   readonly name: string;
   readonly service: string;

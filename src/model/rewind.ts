@@ -4,7 +4,6 @@
  */
 import type { MemberList } from './membership.ts';
 import type { Rewind, RoleRecord } from './roles.ts';
-import type { AgentState } from './state.ts';
 
 /** The record's first rewind order. No later entry undoes it. */
 export const rewindIn = (record: RoleRecord | undefined): Rewind | undefined =>
@@ -25,24 +24,6 @@ export const nextIncarnation = (incarnation: string): string => {
 export const descendsFrom = (later: string, earlier: string): boolean => {
   const [a, b] = [lineageOf(later), lineageOf(earlier)];
   return a.root === b.root && a.rewinds >= b.rewinds;
-};
-
-/** The keys of the agent's notes. Each holds a `Rewind`. */
-export const rewindNotes = {
-  /** This host's arbiter is stopped, and has forgotten the cluster. */
-  arbiter: 'rewind.arbiter',
-  /** Its server is stopped too, and its data is aside. */
-  ready: 'rewind.ready',
-  /** The agent belongs to the new incarnation from its next start on. */
-  entered: 'rewind.entered',
-} as const;
-
-export const notedRewind = (
-  { notes }: Pick<AgentState, 'notes'>,
-  which: keyof typeof rewindNotes,
-): Rewind | undefined => {
-  const { incarnation, begin } = notes[rewindNotes[which]] ?? {};
-  return typeof incarnation === 'string' && typeof begin === 'string' ? { incarnation, begin } : undefined;
 };
 
 /** Applies a rewind to a member list. The cloud and the configuration still name the incarnation from before the rewinds. */

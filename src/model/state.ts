@@ -1,8 +1,9 @@
 /** What the agent remembers across its own restarts (state.json, 0600). */
+
 import type { Exit } from './errors.ts';
 import type { ServiceRecords } from './footprint.ts';
-import type { JsonObject } from './json.ts';
 import type { Member, MemberList } from './membership.ts';
+import type { StoredNotes } from './note.ts';
 import type { Known } from './reading.ts';
 import type { VotersEntry } from './roles.ts';
 import type { Instant } from './time.ts';
@@ -185,8 +186,8 @@ export interface AgentState {
   readonly effects?: EffectsRecord;
   /** What services have left on this host, for `agent remove`. */
   readonly services?: ServiceRecords;
-  /** Free notes of profiles, by "<service>.<name>": e.g. which epoch was activated for which start of mysqld. */
-  readonly notes: { readonly [key: string]: JsonObject };
+  /** What profiles note for later passes (docs/reference/reports.md). */
+  readonly notes: StoredNotes;
 }
 
 export const emptyState: AgentState = { v: 1, loaded: {}, stages: {}, notes: {} };

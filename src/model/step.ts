@@ -4,6 +4,7 @@ import type { PrimaryRecord } from './dns.ts';
 import type { NewFile } from './files.ts';
 import type { Archive, ExactPackage } from './image.ts';
 import type { Fenceable } from './lease.ts';
+import type { NoteWrites } from './note.ts';
 import type { Once } from './program.ts';
 import type { Text } from './secret.ts';
 import type { AgentState, EffectRef, RejectedRecord, Renamed } from './state.ts';
@@ -173,7 +174,7 @@ export interface StepKinds {
   /** Writes to the agent's own state before the next step runs. */
   'state.note': {
     readonly patch: Partial<Pick<AgentState, 'acknowledged' | 'recordRead' | 'closed'>>;
-    readonly notes?: AgentState['notes'];
+    readonly notes?: NoteWrites;
     readonly renamed?: Renamed;
   };
 }

@@ -21,7 +21,7 @@ export interface VerificationJobStatus {
   /** This host leaves test restores to other hosts until this time. */
   readonly rests?: number;
   /** Why this host runs no test restores. */
-  readonly idle?: string;
+  readonly idle?: string | undefined;
 }
 
 /** Below the agent's state directory. */

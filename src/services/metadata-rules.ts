@@ -1,5 +1,6 @@
 /** For each kind of service: when its server is kept from the instance metadata, and which of its features need it. */
 
+import { rewoundNote } from '../cluster/reports/rewind.ts';
 import type { ProfileInput } from '../engine/profile/profile.ts';
 import { isSecureByDefault, originOf } from '../failover/lossless/origin.ts';
 import { onceEach } from '../lib/once-each.ts';
@@ -7,7 +8,6 @@ import type { AgentConfig } from '../model/config.ts';
 import type { Facts } from '../model/facts.ts';
 import { unitNameOf } from '../model/program.ts';
 import { lastKnown } from '../model/reading.ts';
-import { notedRewind } from '../model/rewind.ts';
 import type { MetadataRules } from './common/instance-metadata.ts';
 import type { Settings } from './common/options.ts';
 import { tlsOption, tlsSettingsOf } from './common/tls-option.ts';
@@ -38,7 +38,7 @@ const isHardened = ({ config }: ProfileInput<unknown>, { roles, state }: Facts):
   if (options === undefined) return false;
   const bringsData = options.adopt || options.backup?.begin !== undefined;
   // After a rewind the record is empty, although the cluster is not new.
-  const isRewinding = record?.writers.length === 0 && notedRewind(state, 'entered') !== undefined;
+  const isRewinding = record?.writers.length === 0 && rewoundNote().whole(state) !== undefined;
   if (asksForTls(options.tls)) return true;
   return record === undefined || isRewinding ? undefined : isSecureByDefault(record, bringsData);
 };

@@ -12,7 +12,6 @@ import type { CallContext } from '../model/call.ts';
 import type { AgentConfig } from '../model/config.ts';
 import { OperatorError } from '../model/errors.ts';
 import type { Facts } from '../model/facts.ts';
-import type { JsonObject } from '../model/json.ts';
 import type { StageResult } from '../model/plan.ts';
 import type { SqlClient } from '../model/sql-client.ts';
 import type { Verdict } from '../model/verdict.ts';
@@ -34,7 +33,7 @@ export interface LaneDeps {
   /** Whether all dependencies of the service are ready. */
   readonly isFree: () => boolean;
   /** What each service published in its last pass. The lanes share it. */
-  readonly published: Map<string, JsonObject>;
+  readonly published: Map<string, object>;
   /** Called when a step begins and when a pass has ended. */
   readonly notify: () => void;
   readonly onBug: (error: unknown) => void;

@@ -1,8 +1,9 @@
 /** Runs one step of an upgrade on this host, and saves its result for the daemon. Each step can be repeated after a kill. */
+
 import { dirname } from 'node:path';
-import { backUpNow } from '../backup/jobs/backup-now.ts';
-import type { BackupOptions } from '../backup/jobs/target.ts';
-import { mariadbPrograms } from '../backup/servers/mariadb/programs.ts';
+import type { BackupOptions } from '../backup/backups.ts';
+import { backUpNow } from '../backup/mysql/jobs/backup-now.ts';
+import { mariadbPrograms } from '../backup/mysql/servers/mariadb/programs.ts';
 import { type Adapters, createAdapters } from '../engine/wiring/adapters.ts';
 import { changesSeries, parseProgress, wantedRelease } from '../failover/upgrade/order.ts';
 import { seriesName } from '../failover/upgrade/request.ts';

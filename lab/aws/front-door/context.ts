@@ -10,6 +10,3 @@ export interface Door {
   readonly log: CallLog;
   readonly moto?: MotoLink;
 }
-
-/** Calls from here are the test's own seeding: no faults, no log. */
-export const bed = 'bed';

@@ -1,8 +1,9 @@
 /** The front door: what happens to a call between its caller and moto. */
+
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { FaultEffect } from '../types.ts';
-import { bed, type Door } from './context.ts';
+import type { Door } from './context.ts';
 import { type AwsError, broken, denied, errorAnswer, invalid, skewed, throttled } from './errors.ts';
 import { lifecycleAction } from './lifecycle.ts';
 import { pretends, refusal } from './limits.ts';
@@ -11,7 +12,7 @@ import { xmlLists } from './lists.ts';
 import type { MotoLink } from './moto-link.ts';
 import { isAllowed, mayDecrypt } from './policy.ts';
 import { describeRefreshes } from './refreshes.ts';
-import { type Answer, type AwsRequest, readRequest, withParams } from './request.ts';
+import { type Answer, type AwsRequest, bed, readRequest, withParams } from './request.ts';
 import { route53Action } from './route53.ts';
 import { resume, shapeJson } from './shape.ts';
 import { modificationRefusal } from './volumes.ts';

@@ -1,8 +1,9 @@
 /** Lists of groups and instances: gathered from moto and the synthetic groups, corrected, paged, shaped. */
-import { bed, type Door } from './context.ts';
+
+import type { Door } from './context.ts';
 import { overlay } from './lifecycle.ts';
 import { cutPage, joinPage, type ListSpec, nextToken, pageStart, unpaged, xmlLists } from './lists.ts';
-import { type Answer, type AwsRequest, param, withParams } from './request.ts';
+import { type Answer, type AwsRequest, bed, param, withParams } from './request.ts';
 import { shapeXml } from './shape.ts';
 import { emptyAnswer, splitSynthetic } from './synthetic.ts';
 import { at, type Element, parseXml, printXml } from './xml.ts';

@@ -1,7 +1,8 @@
 /** Calls that the emulator itself makes to moto. */
+
 import type { Service } from '../types.ts';
-import { bed } from './context.ts';
 import type { AwsRequest, Protocol } from './request.ts';
+import { bed } from './request.ts';
 
 /** moto reads nothing of a signature but its scope. */
 const signature = (service: Service): string =>

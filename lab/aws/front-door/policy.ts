@@ -1,19 +1,10 @@
 /** Whether the callers' policy allows a call: as much of IAM's language as the agent's own policies use. */
+
 import { presentTags } from '../metadata/tags.ts';
+import type { IamPolicy } from '../types.ts';
 import type { Door } from './context.ts';
 import { type AwsRequest, listParam, param } from './request.ts';
 import { changesIn } from './route53.ts';
-
-/** An identity-based policy as `agent iam-policy` prints it. */
-export interface IamPolicy {
-  readonly Statement: readonly {
-    readonly Action: readonly string[];
-    readonly Resource: string | readonly string[];
-    readonly Condition?: {
-      readonly [operator: string]: { readonly [key: string]: string | readonly string[] };
-    };
-  }[];
-}
 
 /** What AWS would hold against the policy: the resource that the call names, and the values of condition keys. */
 interface Context {

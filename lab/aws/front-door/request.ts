@@ -130,3 +130,6 @@ export function listParam(request: AwsRequest, name: string): readonly string[] 
   });
   return found.sort((a, b) => a.index - b.index).map((f) => f.value);
 }
+
+/** Calls from here are the test's own seeding: no faults, no log. */
+export const bed = 'bed';

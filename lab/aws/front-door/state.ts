@@ -1,6 +1,5 @@
 /** What the front door knows beyond moto: lifecycle, desired sizes, forgotten instances, page sizes. */
-import type { Account, LifecycleOptions, LifecycleRecord, LifecycleState } from '../types.ts';
-import type { IamPolicy } from './policy.ts';
+import type { Account, IamPolicy, LifecycleOptions, LifecycleRecord, LifecycleState } from '../types.ts';
 import type { Element } from './xml.ts';
 
 export interface LifecycleEntry extends LifecycleOptions {

@@ -1,10 +1,11 @@
 /** How much callers without the key delay a lease renewal and a load balancer's check. */
+
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { defaultTerms } from '../../../src/failover/lease/terms.ts';
 import { createHttp } from '../../../src/host/http/node.ts';
+import { defaultTerms } from '../../../src/model/lease.ts';
 import { createHttpPeers } from '../../../src/providers/peers/http.ts';
 import { bundle } from '../../../test/support/builders/view.ts';
 import { median } from '../measure.ts';

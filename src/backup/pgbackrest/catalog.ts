@@ -6,7 +6,7 @@ import { forChild, inDirectory } from '../../host/files/links.ts';
 import { showMoment } from '../../lib/moment.ts';
 import { OperatorError } from '../../model/errors.ts';
 import type { BackupLine } from '../report/backup.ts';
-import { isAccessible, runTool } from '../servers/tool.ts';
+import { isAccessible, runTool } from '../runner/tool.ts';
 import { checkMounted } from '../store/mounts.ts';
 import { pgbackrest, pgbackrestError, type Work, whereOf } from './tool.ts';
 

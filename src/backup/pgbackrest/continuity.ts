@@ -3,7 +3,7 @@ import { readFile } from '../../host/files/guarded.ts';
 import { messageOf } from '../../lib/message.ts';
 import { counted } from '../../lib/style.ts';
 import type { BackupJobStatus } from '../../model/backup-status.ts';
-import { isAccessible } from '../servers/tool.ts';
+import { isAccessible } from '../runner/tool.ts';
 import { type RepositoryCatalog, timelineOf } from './catalog.ts';
 import { askServer, type Kind, timelineNow } from './take.ts';
 import { historyName, leadsTo, parseHistory, positionOf, readTimelines, type Timeline } from './timelines.ts';

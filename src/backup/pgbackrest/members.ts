@@ -1,20 +1,19 @@
 /** Which member of a cluster does what: replicas make the backups and verify them, and the primary stands in. Pure. */
 
-import { datedIn, turnIn } from '../../cluster/backup-peers.ts';
+import { turnIn } from '../../cluster/reports/backups.ts';
+import type { BackupPeers } from '../../failover/members/backup-turn.ts';
 import { turnAmong } from '../../failover/members/backup-turn.ts';
-import { publishedIn } from '../../failover/role/voters.ts';
 import type { BackupJobStatus } from '../../model/backup-status.ts';
 import { OperatorError } from '../../model/errors.ts';
-import type { JsonObject } from '../../model/json.ts';
 
 export interface Members {
   readonly self: string;
   /** What the others publish for the service, by instance. */
-  readonly peers: ReadonlyMap<string, JsonObject>;
+  readonly peers: BackupPeers;
 }
 
 export const primaryAmong = ({ peers }: Members): string | undefined =>
-  [...peers].find(([, fields]) => publishedIn(fields).readOnly === false)?.[0];
+  [...peers].find(([, { readOnly }]) => readOnly === false)?.[0];
 
 export const notPrimary = (members: Members, what: string): OperatorError => {
   const primary = primaryAmong(members);
@@ -99,8 +98,8 @@ export const verifierAmong = (
   own: { readonly isPrimary: boolean; readonly failedAt: number },
 ): string => {
   const replicas = [...peers]
-    .filter(([, fields]) => publishedIn(fields).streams && fields['verifies'] === true)
-    .map(([id, fields]) => ({ id, failedAt: datedIn(fields, 'unprovedBackup')?.at ?? 0 }));
+    .filter(([, { streams, verifies }]) => streams && verifies)
+    .map(([id, { unprovedBackup }]) => ({ id, failedAt: unprovedBackup?.at ?? 0 }));
   const [first] = [...replicas, ...(own.isPrimary ? [] : [{ id: self, ...own }])].toSorted(
     (a, b) => a.failedAt - b.failedAt || (a.id < b.id ? -1 : 1),
   );

@@ -3,7 +3,7 @@ import { dirname } from 'node:path';
 import { rm } from '../../host/files/guarded.ts';
 import { showSize } from '../../lib/quantity.ts';
 import { OperatorError } from '../../model/errors.ts';
-import { makeDirectoryFor } from '../servers/scratch.ts';
+import { makeDirectoryFor } from '../runner/scratch.ts';
 import { freeBytes } from '../store/room.ts';
 import { timelineOf } from './catalog.ts';
 import { type Settings, withScratchServer } from './scratch-server.ts';

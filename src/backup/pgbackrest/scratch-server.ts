@@ -1,12 +1,13 @@
 /** Runs a server on restored data, apart from the host's own: no network, a private socket, and nothing is archived. */
+
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { readFile, rm } from '../../host/files/guarded.ts';
 import { complaint, succeeded } from '../../host/processes/failed.ts';
+import { again, poll } from '../../lib/poll.ts';
 import { OperatorError } from '../../model/errors.ts';
 import { unitNameOf } from '../../model/program.ts';
-import { metadataLike } from '../servers/instance-metadata.ts';
-import { runTool } from '../servers/tool.ts';
+import { metadataLike } from '../runner/instance-metadata.ts';
+import { runTool } from '../runner/tool.ts';
 import { outputOf, programOf, runAsServer, type Socket, type Work, writeAsServer } from './tool.ts';
 
 export type Settings = { readonly [name: string]: string };
@@ -112,11 +113,16 @@ export const withScratchServer = async <T>(
     () => 'it was stopped',
   );
   try {
-    while (!(await isReady(directory))) {
-      const exitOutput = await Promise.race([ended, sleep(100)]);
+    let exitOutput: string | undefined;
+    void ended.then((output) => {
+      exitOutput = output;
+    });
+    await poll({ everyMs: 100, signal }, async () => {
+      if (await isReady(directory)) return undefined;
       signal.throwIfAborted();
       if (exitOutput !== undefined) throw endedEarly(exitOutput);
-    }
+      return again;
+    });
     const result = await use({ socketDirectory: runtime, port, version });
     const pgCtl = await programOf(apart, version, 'pg_ctl');
     await outputOf(apart, [pgCtl, 'stop', '-D', directory, '--mode=fast', '--no-wait']);

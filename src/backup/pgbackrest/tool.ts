@@ -6,7 +6,7 @@ import { describeTarget } from '../../model/backup.ts';
 import { OperatorError } from '../../model/errors.ts';
 import { superuserSession } from '../../model/postgresql-session.ts';
 import type { Repository } from '../../model/repository.ts';
-import { isAccessible } from '../servers/tool.ts';
+import { isAccessible } from '../runner/tool.ts';
 
 export interface Work {
   readonly repository: Repository;

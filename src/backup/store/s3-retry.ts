@@ -1,4 +1,5 @@
 /** The retry policy for S3 requests. An upload that has taken hours is worth minutes of waiting. */
+import { backoffMs } from '../../lib/backoff.ts';
 import { nameOf } from '../../providers/aws/errors.ts';
 
 export interface S3RetryPolicy {
@@ -70,7 +71,7 @@ export const s3RetryStrategy = (
       if (mayPass) last = error;
       if (!mayPass || now() - since >= (isKnown ? knownMs : silentMs)) throw new Error('asked often enough');
       const first = errorType === 'THROTTLING' ? 10 * restMs : restMs;
-      const rest = Math.min(first * 2 ** token.count, longestRestMs) * (0.5 + Math.random() / 2);
+      const rest = backoffMs({ firstMs: first, capMs: longestRestMs }, token.count + 1, Math.random());
       return new Attempts(token.count + 1, rest, since);
     },
     recordSuccess: () => {

@@ -1,22 +1,11 @@
 /** `agent backup now | logs | list | verify [ID] | open FOLDER`: makes, lists, verifies and opens backups of the cluster's data. */
 
-import { backupsText, takenText, verifyReportText } from '../../backup/report/backup.ts';
-import { logsText } from '../../backup/report/backup-logs.ts';
 import { showSize } from '../../lib/quantity.ts';
-import { styled } from '../../lib/style.ts';
 import { type Exit, OperatorError } from '../../model/errors.ts';
-import { type Command, type CommandContext, emit, flag, optionFlag, optionText, valued } from '../command.ts';
+import { UsageError } from '../../model/usage-error.ts';
+import { type Command, type CommandContext, flag, optionFlag, optionText, valued } from '../command.ts';
 import { isDirectory } from '../paths.ts';
-import { UsageError } from '../usage-error.ts';
-
-// Streams and zod load only here: help and completion must not wait for them.
-const jobs = () => import('../../backup/jobs/scheduled-job.ts');
-const engine = () => import('../../backup/jobs/backup-now.ts');
-const restoring = () => import('../../backup/jobs/restore.ts');
-
-/** Runs the action if the service in question is PostgreSQL. */
-const didPostgresql = async (ctx: CommandContext): Promise<boolean> =>
-  (await import('./repository.ts')).backupWithRepository(ctx);
+import { backupsOf, doingOf, emitShown } from './with-backups.ts';
 
 /** Interval between updates of the progress line, ms. */
 const showEveryMs = 1_000;
@@ -37,16 +26,6 @@ const progress = ({ live, stderr }: CommandContext) => {
   };
 };
 
-/** Prints nothing if there was nothing to do, which is nearly always the case. */
-const whenDue = async (ctx: CommandContext): Promise<Exit> => {
-  const report = await (await jobs()).runJob(
-    (await import('../../backup/jobs/backup-scheduled.ts')).backupJob,
-    ctx,
-  );
-  if (report !== undefined) emit(ctx, report, () => takenText(report, styled(ctx.colour)));
-  return 'ok';
-};
-
 const now = async (ctx: CommandContext): Promise<Exit> => {
   const [here, unencrypted] = [optionFlag(ctx.options, 'here'), optionFlag(ctx.options, 'unencrypted')];
   const [isDue, isIncremental] = [optionFlag(ctx.options, 'due'), optionFlag(ctx.options, 'incremental')];
@@ -54,35 +33,33 @@ const now = async (ctx: CommandContext): Promise<Exit> => {
     throw new UsageError('--due follows the configuration: leave out --here and --unencrypted');
   if (isDue && isIncremental)
     throw new UsageError('--due follows the configuration: leave out --incremental');
-  if (await didPostgresql(ctx)) return 'ok';
-  if (isIncremental) throw new UsageError("MySQL's backups are always full: leave out --incremental");
-  if (isDue) return whenDue(ctx);
+  const backups = await backupsOf(ctx);
   const { bytes, end } = progress(ctx);
-  const { backUpNow } = await engine();
-  const report = await backUpNow({ ...ctx, here, unencrypted, onBytes: bytes }).finally(end);
-  emit(ctx, report, () => takenText(report, styled(ctx.colour)));
-  return 'ok';
+  const request = {
+    isDue,
+    incremental: isIncremental,
+    here,
+    unencrypted,
+    onBytes: bytes,
+    doing: doingOf(ctx),
+  };
+  return emitShown(ctx, await backups.now(request).finally(end));
 };
 
 const logs = async (ctx: CommandContext): Promise<Exit> => {
-  if (await didPostgresql(ctx)) return 'ok';
-  const report = optionFlag(ctx.options, 'due')
-    ? await (await jobs()).runJob((await import('../../backup/jobs/binlogs-scheduled.ts')).logsJob, ctx)
-    : await (await import('../../backup/jobs/binlogs-now.ts')).storeLogs(ctx);
-  if (report !== undefined) emit(ctx, report, () => logsText(report, styled(ctx.colour)));
-  return report?.hole === undefined ? 'ok' : 'failed';
+  const result = await (await backupsOf(ctx)).logs({ isDue: optionFlag(ctx.options, 'due') });
+  emitShown(ctx, result);
+  return result !== undefined && 'hole' in result.report && result.report.hole !== undefined
+    ? 'failed'
+    : 'ok';
 };
 
-const list = async (ctx: CommandContext): Promise<Exit> => {
-  if (await didPostgresql(ctx)) return 'ok';
-  const report = await (await engine()).listBackups(ctx);
-  emit(ctx, report, () => backupsText(report, Date.now(), styled(ctx.colour)));
-  return 'ok';
-};
+const list = async (ctx: CommandContext): Promise<Exit> =>
+  emitShown(ctx, await (await backupsOf(ctx)).list());
 
 const verify = async (ctx: CommandContext): Promise<Exit> => {
   const [id, scratch] = [ctx.args[1], optionText(ctx.options, 'scratch')];
-  const doing = (line: string) => void ctx.stderr.write(`${line}\n`);
+
   const isDue = optionFlag(ctx.options, 'due');
   if (isDue && (id !== undefined || scratch !== undefined))
     throw new UsageError('--due follows the configuration: leave out the ID and --scratch');
@@ -92,26 +69,15 @@ const verify = async (ctx: CommandContext): Promise<Exit> => {
       `--scratch ${scratch}: there is no such directory`,
       'name a directory with room for all data',
     );
-  if (await didPostgresql(ctx)) return 'ok';
-  if (isDue) {
-    const { verifyJob } = await import('../../backup/jobs/verify-scheduled.ts');
-    const verified = await (await jobs()).runJob(verifyJob, { ...ctx, doing });
-    if (verified !== undefined) emit(ctx, verified, () => verifyReportText(verified, styled(ctx.colour)));
-    return 'ok';
-  }
-  const remedy = 'name a directory with more room: --scratch DIR';
   const to = optionFlag(ctx.options, 'logs') ? 'latest' : undefined;
-  const how = { id, to, scratch: scratch ?? '/var/tmp', remedy, by: 'person', doing } as const;
-  const report = await (await restoring()).runVerification({ ...ctx, ...how });
-  emit(ctx, report, () => verifyReportText(report, styled(ctx.colour)));
-  return 'ok';
+  return emitShown(ctx, await (await backupsOf(ctx)).verify({ id, to, isDue, scratch, doing: doingOf(ctx) }));
 };
 
 const open = async (ctx: CommandContext): Promise<Exit> => {
   const folder = ctx.args[1];
   if (folder === undefined) throw new UsageError('backup open needs the folder of a backup');
   if (process.stdout.isTTY) throw new UsageError('the data is binary: add > FILE, or | mbstream -x');
-  const { openFolder } = await import('../../backup/jobs/backup-open.ts');
+  const { openFolder } = await import('../../backup/mysql/jobs/backup-open.ts');
   const { pipeline } = await import('node:stream/promises');
   const data = await openFolder(folder, optionText(ctx.options, 'key-file'), ctx.signal);
   await pipeline(data, process.stdout, { end: false }).catch((error: NodeJS.ErrnoException) => {

@@ -1,6 +1,8 @@
 /** `agent cutover`: makes a standby cluster writable, compares it with its source, or makes a cluster a standby. */
-import { cutoverText } from '../../backup/report/cutover.ts';
+
 import type { OverviewReport } from '../../model/overview.ts';
+import { UsageError } from '../../model/usage-error.ts';
+import { cutoverText } from '../../moving-in/report.ts';
 import {
   type Command,
   emit,
@@ -12,7 +14,6 @@ import {
   repeated,
   valued,
 } from '../command.ts';
-import { UsageError } from '../usage-error.ts';
 import { needDaemon, tryDaemon } from './daemon-client.ts';
 import { refuseOnPostgresql } from './mysql-only.ts';
 
@@ -58,7 +59,7 @@ export const command: Command = {
       'agent cutover is for MySQL and MariaDB: PostgreSQL has no option source',
       'to move the writes within the cluster: agent switchover',
     );
-    const { runCutover } = await import('../../backup/jobs/cutover.ts');
+    const { runCutover } = await import('../../moving-in/mysql/run-cutover.ts');
     const report = await runCutover({
       ...ctx,
       action: (['check', 'demote'] as const).find(has) ?? 'cutover',

@@ -4,6 +4,7 @@ import { openAgent } from '../../daemon/wiring/open.ts';
 import { readVitals } from '../../host/vitals/read.ts';
 import { columns } from '../../lib/columns.ts';
 import { type Style, styled } from '../../lib/style.ts';
+import { UsageError } from '../../model/usage-error.ts';
 import { vitalsText } from '../../status/reports/vitals.ts';
 import { type Command, type CommandContext, emit, flag, optionFlag, repeated, valued } from '../command.ts';
 import { certificateProbes } from '../doctor/certificates.ts';
@@ -14,7 +15,7 @@ import { keysProbe } from '../doctor/keys.ts';
 import { packageProbes } from '../doctor/packages.ts';
 import { metadataProbe, rootProbe } from '../doctor/privileges.ts';
 import { insideProbes, probesFor } from '../doctor/probes.ts';
-import { UsageError } from '../usage-error.ts';
+import { backupsOf } from './with-backups.ts';
 
 const timeoutMs = 15_000;
 
@@ -34,27 +35,20 @@ const text = (findings: readonly Finding[], style: Style): string => {
 };
 
 /** The backup code's streams and clients load only if backups are configured. */
-const backupProbe = (ctx: CommandContext): Probe => ({
-  subject: 'backups',
-  needs: ['identity', 'credentials'],
+const backupProbe = (
+  ctx: CommandContext,
+  service: string,
+  about: Pick<Probe, 'subject' | 'needs'>,
+): Probe => ({
+  ...about,
   ask: async (signal) => {
-    const { tryTarget } = await import('../../backup/jobs/backup-now.ts');
-    const { found, obstacles } = await tryTarget({ ...ctx, signal });
+    const { found, obstacles } = await (await backupsOf({ ...ctx, signal }, service)).probe();
     if (obstacles.length === 0) return { outcome: 'ok', found };
     return {
       outcome: 'warn',
       found: [found, ...obstacles.map(({ because }) => because)].join('; '),
       remedy: obstacles.map(({ remedy }) => remedy).join('; '),
     };
-  },
-});
-
-const repositoryProbe = (ctx: CommandContext, service: string): Probe => ({
-  subject: `backups of ${service}`,
-  needs: [],
-  ask: async (signal) => {
-    const { tryRepository } = await import('../../backup/pgbackrest/jobs/backup.ts');
-    return { outcome: 'ok', found: await tryRepository({ ...ctx, signal }, service) };
   },
 });
 
@@ -90,9 +84,16 @@ const probesOf = async (
           ]
         : []),
       ...confinementProbes(adapters, agent.config, ctx.paths),
-      ...services.flatMap(({ name, repository }) => (repository ? [repositoryProbe(ctx, name)] : [])),
+      ...services.flatMap(({ name, repository }) =>
+        repository ? [backupProbe(ctx, name, { subject: `backups of ${name}`, needs: [] })] : [],
+      ),
     ];
-    return services.some(({ backup }) => backup !== undefined) ? [...probes, backupProbe(ctx)] : probes;
+    const backed = services.find(({ backup }) => backup !== undefined);
+    if (backed === undefined) return probes;
+    return [
+      ...probes,
+      backupProbe(ctx, backed.name, { subject: 'backups', needs: ['identity', 'credentials'] }),
+    ];
   } catch (error) {
     return [
       { subject: 'identity', needs: [], ask: () => Promise.reject(error) },

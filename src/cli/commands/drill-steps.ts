@@ -6,6 +6,7 @@ import { type LiveStep, liveStepText } from '../../failover/drill/live-report.ts
 import type { DrillReport } from '../../failover/drill/report.ts';
 import type { SwitchoverReport } from '../../failover/switchover/report.ts';
 import type { Processes } from '../../host/processes/port.ts';
+import { again, poll } from '../../lib/poll.ts';
 import { showDuration } from '../../lib/quantity.ts';
 import type { DrillServer } from '../../model/drill.ts';
 import { OperatorError } from '../../model/errors.ts';
@@ -58,11 +59,11 @@ export class Steps {
   async #until(objections: () => Promise<readonly Objection[]>, ms = patienceMs): Promise<void> {
     const { clock } = this.#adapters;
     const everyMs = ms > patienceMs ? 2_000 : 500;
-    for (const end = clock.now().mono + ms; ; await clock.sleep(everyMs, this.#ctx.signal)) {
+    await poll({ everyMs, withinMs: ms, clock, signal: this.#ctx.signal }, async (isOver) => {
       const [first] = await objections();
-      if (first === undefined) return;
-      if (clock.now().mono >= end) throw new OperatorError('failed', first.because, first.remedy);
-    }
+      if (first !== undefined && isOver()) throw new OperatorError('failed', first.because, first.remedy);
+      return first && again;
+    });
   }
 
   /** Measures the write outage up to the first row after `after` that a server matching `isNext` acknowledged. */

@@ -2,8 +2,8 @@
 
 import { safe } from '../../fleet/text.ts';
 import { type Exit, OperatorError } from '../../model/errors.ts';
+import { UsageError } from '../../model/usage-error.ts';
 import { type Command, type CommandContext, flag, type OptionSpec, repeated, valued } from '../command.ts';
-import { UsageError } from '../usage-error.ts';
 
 interface Action {
   readonly summary: string;

@@ -1,4 +1,6 @@
 /** `agent iam-policy [--profile P] [--region R]`: prints the least-privilege policy for a configuration's hosts. */
+
+import { UsageError } from '../../model/usage-error.ts';
 import {
   type Command,
   type CommandContext,
@@ -10,7 +12,6 @@ import {
   repeated,
   valued,
 } from '../command.ts';
-import { UsageError } from '../usage-error.ts';
 
 const valuesOf = ({ options }: CommandContext): ReadonlyMap<string, string> =>
   new Map(

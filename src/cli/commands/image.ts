@@ -4,10 +4,10 @@
 
 import { counted, styled } from '../../lib/style.ts';
 import type { Exit } from '../../model/errors.ts';
+import { UsageError } from '../../model/usage-error.ts';
 import { type ImageReport, imageText } from '../../status/reports/image.ts';
 import { type Command, type CommandContext, emit } from '../command.ts';
 import { bugReporter } from '../failure.ts';
-import { UsageError } from '../usage-error.ts';
 
 // The engine and zod load only here: help and completion must not wait for them.
 const engine = () => import('../../image/run.ts');

@@ -6,6 +6,7 @@ import { messageOf } from '../../lib/message.ts';
 import { shellWord } from '../../lib/shell.ts';
 import { type Exit, OperatorError } from '../../model/errors.ts';
 import { otherOf } from '../../model/key-names.ts';
+import { UsageError } from '../../model/usage-error.ts';
 import { type KeysReport, keysText } from '../../status/reports/keys.ts';
 import {
   type Command,
@@ -21,7 +22,6 @@ import {
 } from '../command.ts';
 import { type KeyKind, kindOf } from '../keys/kinds.ts';
 import type { Rotation, RotationPorts } from '../keys/rotation.ts';
-import { UsageError } from '../usage-error.ts';
 
 /** A command that reaches the members as this one did. */
 const commandLine = ({ options }: CommandContext, action: string, key: string): string => {

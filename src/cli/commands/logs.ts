@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { serviceNamed } from '../../config/service-name.ts';
 import { runAttached } from '../../host/processes/attached.ts';
 import { type Exit, OperatorError } from '../../model/errors.ts';
+import { UsageError } from '../../model/usage-error.ts';
 import { readOwnReport, readReport } from '../../up/home.ts';
 import { type LogEntry, LogReader } from '../../up/log-file.ts';
 import {
@@ -15,7 +16,6 @@ import {
   optionText,
   valued,
 } from '../command.ts';
-import { UsageError } from '../usage-error.ts';
 import { socketOf } from './daemon-client.ts';
 import { loadFiles } from './on-disk.ts';
 import { homeOf, homeOption } from './up-status.ts';

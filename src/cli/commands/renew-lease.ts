@@ -3,10 +3,10 @@
 import { openAgent } from '../../daemon/wiring/open.ts';
 import { renewalRequesterOf } from '../../daemon/wiring/renewal.ts';
 import { isRenewable, renewForRestart } from '../../failover/guard/restart-renewal.ts';
-import { defaultTerms } from '../../failover/lease/terms.ts';
 import { tmpfsLease } from '../../host/lease/tmpfs.ts';
 import { notifier } from '../../host/native/notify.ts';
 import { messageOf } from '../../lib/message.ts';
+import { defaultTerms } from '../../model/lease.ts';
 import type { Command, CommandContext } from '../command.ts';
 
 const renew = async (ctx: CommandContext, ready: () => void): Promise<string> => {

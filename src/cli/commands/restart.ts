@@ -1,14 +1,15 @@
 /** `agent restart SERVICE`: asks the daemon or `agent up` for a restart, and waits until the service is ready again. */
+
 import { existsSync } from 'node:fs';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { again, poll } from '../../lib/poll.ts';
 import { showDuration } from '../../lib/quantity.ts';
 import { OperatorError } from '../../model/errors.ts';
+import { UsageError } from '../../model/usage-error.ts';
 import { printable } from '../../status/overview/text.ts';
 import type { ServiceReport } from '../../status/reports/service.ts';
 import { readOwnReport } from '../../up/home.ts';
 import { requestRestart } from '../../up/restart-request.ts';
 import { type Command, type CommandContext, emit, flag, optionFlag, optionMs, valued } from '../command.ts';
-import { UsageError } from '../usage-error.ts';
 import { needDaemon, socketOf } from './daemon-client.ts';
 import { askService } from './service-status.ts';
 import { askUp, homeOf, homeOption } from './up-status.ts';
@@ -43,26 +44,28 @@ const untilReady = async (
   { name, invocation }: ServiceReport,
   timeoutMs: number,
 ): Promise<ServiceReport> => {
-  const [end, said] = [performance.now() + timeoutMs, new Set<string>()];
-  for (;;) {
-    await sleep(pollMs, undefined, { signal: ctx.signal });
-    const now = await askService(ctx, name);
-    const isNew = now.invocation !== invocation;
-    if (isNew && now.ready) return now;
-    if (isNew && now.state === 'failed' && now.pid === undefined)
-      throw new OperatorError(
-        'failed',
-        printable(now.problems[0]?.because ?? `${name} has failed`),
-        `agent logs ${name}`,
-      );
-    for (const line of now.pending.filter((one) => !said.has(one))) {
-      said.add(line);
-      ctx.stderr.write(`${printable(line)}\n`);
-    }
-    if (performance.now() < end) continue;
-    const what = isNew ? `${name} is not ready again` : `the restart of ${name} is still pending`;
-    throw new OperatorError('tempfail', `${what} after ${showDuration(timeoutMs)}`, `agent status ${name}`);
-  }
+  const said = new Set<string>();
+  return poll(
+    { everyMs: pollMs, withinMs: timeoutMs, signal: ctx.signal, isDelayed: true },
+    async (isOver) => {
+      const now = await askService(ctx, name);
+      const isNew = now.invocation !== invocation;
+      if (isNew && now.ready) return now;
+      if (isNew && now.state === 'failed' && now.pid === undefined)
+        throw new OperatorError(
+          'failed',
+          printable(now.problems[0]?.because ?? `${name} has failed`),
+          `agent logs ${name}`,
+        );
+      for (const line of now.pending.filter((one) => !said.has(one))) {
+        said.add(line);
+        ctx.stderr.write(`${printable(line)}\n`);
+      }
+      if (!isOver()) return again;
+      const what = isNew ? `${name} is not ready again` : `the restart of ${name} is still pending`;
+      throw new OperatorError('tempfail', `${what} after ${showDuration(timeoutMs)}`, `agent status ${name}`);
+    },
+  );
 };
 
 export const command: Command = {

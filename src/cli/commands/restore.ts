@@ -1,12 +1,11 @@
 /** `agent restore [--from ID] [--to END] --into DIR | --table NAME`: restores a backup into a separate directory, or some of its tables. */
 
-import { restoredText, tableText } from '../../backup/report/backup.ts';
-import { styled } from '../../lib/style.ts';
 import type { Exit } from '../../model/errors.ts';
+import { sourceBegin } from '../../model/source.ts';
+import { UsageError } from '../../model/usage-error.ts';
 import {
   type Command,
   type CommandContext,
-  emit,
   flag,
   needsYes,
   optionFlag,
@@ -15,8 +14,8 @@ import {
   repeated,
   valued,
 } from '../command.ts';
-import { UsageError } from '../usage-error.ts';
 import { toOf, toOption } from './to-option.ts';
+import { backupsOf, doingOf, emitShown } from './with-backups.ts';
 
 const loadTables = async (ctx: CommandContext, tables: readonly string[]): Promise<Exit> => {
   const { options } = ctx;
@@ -26,9 +25,7 @@ const loadTables = async (ctx: CommandContext, tables: readonly string[]): Promi
     );
   const [replaces, isDry] = [optionFlag(options, 'replace'), optionFlag(options, 'dry-run')];
   const isPending = replaces && !optionFlag(options, 'yes') && !isDry;
-  const { restoreTables } = await import('../../backup/jobs/restore-table.ts');
-  const report = await restoreTables({
-    ...ctx,
+  const request = {
     id: optionText(options, 'from'),
     to: toOf(ctx),
     tables,
@@ -36,9 +33,9 @@ const loadTables = async (ctx: CommandContext, tables: readonly string[]): Promi
     replaces,
     scratch: optionText(options, 'scratch'),
     isDry: isDry || isPending,
-    doing: (line) => void ctx.stderr.write(`${line}\n`),
-  });
-  emit(ctx, report, () => tableText(report, styled(ctx.colour)));
+    doing: doingOf(ctx),
+  };
+  emitShown(ctx, await (await backupsOf(ctx)).restoreTables(request));
   return isPending ? needsYes(ctx) : 'ok';
 };
 
@@ -91,29 +88,21 @@ export const command: Command = {
     const isDry = optionFlag(ctx.options, 'dry-run');
     const which = optionText(ctx.options, 'begin');
     const isJoining = optionFlag(ctx.options, 'join');
-    const isAgents = which !== undefined || isJoining;
-    if (isAgents && isDry) throw new UsageError('--begin and --join fetch at once: leave out --dry-run');
+    if ((which !== undefined || isJoining) && isDry)
+      throw new UsageError('--begin and --join fetch at once: leave out --dry-run');
     const to = toOf(ctx);
-    // Without --service, --begin and --join come from MySQL's agent.
-    const isMysqls = isJoining || (isAgents && optionText(ctx.options, 'service') === undefined);
-    if (!isMysqls && (await (await import('./repository.ts')).restoreWithRepository(ctx, into, to)))
-      return 'ok';
-    if (isAgents) {
-      const { beginHere, joinHere } = await import('../../backup/jobs/restore-bootstrap.ts');
-      await (which === undefined ? joinHere({ ...ctx, into }) : beginHere({ ...ctx, which, into }));
+    if (which === sourceBegin) {
+      await (await import('../../moving-in/mysql/begin.ts')).beginFromSource({ ...ctx, into });
       return 'ok';
     }
-    const { restoreBackup } = await import('../../backup/jobs/restore.ts');
-    const doing = (line: string): void => void ctx.stderr.write(`${line}\n`);
-    const report = await restoreBackup({
-      ...ctx,
-      id: optionText(ctx.options, 'from'),
-      into,
-      to,
-      isDry,
-      doing,
-    });
-    emit(ctx, report, () => (isDry ? '' : restoredText(report, styled(ctx.colour))));
-    return 'ok';
+    const backups = await backupsOf(ctx);
+    const doing = doingOf(ctx);
+    if (which !== undefined || isJoining) {
+      await (which === undefined ? backups.join({ into }) : backups.begin({ which, into, doing }));
+      return 'ok';
+    }
+    const result = await backups.restore({ id: optionText(ctx.options, 'from'), to, into, isDry, doing });
+    // The plan was printed on the way.
+    return emitShown(ctx, result && isDry ? { ...result, text: () => '' } : result);
   },
 };

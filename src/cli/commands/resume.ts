@@ -1,10 +1,10 @@
 /** `agent resume [--cluster | --retry [STAGE]]`: ends a pause, or a stage's backoff. */
 
 import type { Exit } from '../../model/errors.ts';
+import { UsageError } from '../../model/usage-error.ts';
 import type { ClusterPauseReport } from '../../status/reports/cluster-pause.ts';
 import type { PeersReport } from '../../status/reports/peers.ts';
 import { type Command, type CommandContext, emit, flag, optionFlag } from '../command.ts';
-import { UsageError } from '../usage-error.ts';
 import { askDaemon, needDaemon } from './daemon-client.ts';
 import { callerOf, clusterMs } from './pause.ts';
 

@@ -1,14 +1,8 @@
 /** `agent rewind --to END [--from ID] [--yes]`: takes the whole live cluster back to a moment. */
 
-import type { RewindOptions } from '../../backup/jobs/rewind.ts';
-import {
-  clusterRewindText,
-  type RewindReport,
-  rewindText,
-  type ServiceRewindReport,
-  serviceRewindText,
-} from '../../backup/report/rewind.ts';
+import type { Rewinding } from '../../backup/backups.ts';
 import { messageOf } from '../../lib/message.ts';
+import { UsageError } from '../../model/usage-error.ts';
 import type { StatusReport } from '../../status/reports/status.ts';
 import {
   type Command,
@@ -20,12 +14,10 @@ import {
   optionText,
   valued,
 } from '../command.ts';
-import { UsageError } from '../usage-error.ts';
 import { askOverview, needDaemon, tryDaemon } from './daemon-client.ts';
 import { toOf, toOption } from './to-option.ts';
 import { dryRunOption, timeoutOf, timeoutOption, watch } from './watch.ts';
-
-type Wanted = Pick<RewindOptions, 'id' | 'to' | 'doing'>;
+import { backupsOf, doingOf } from './with-backups.ts';
 
 interface RewindProgress {
   readonly steps: readonly string[];
@@ -33,9 +25,9 @@ interface RewindProgress {
 }
 
 /** Reads the progress of a rewind. The agent restarts during it, and does not answer then. */
-const poll = async (
+const clusterProgress = async (
   ctx: CommandContext,
-  { incarnation }: Pick<RewindReport, 'incarnation'>,
+  { incarnation }: { readonly incarnation: string },
 ): Promise<RewindProgress> => {
   const own = await tryDaemon(ctx, 'GET', '/status');
   if (own?.status !== 200 || (own.body as Partial<StatusReport>).members?.incarnation !== incarnation)
@@ -54,7 +46,9 @@ const poll = async (
   };
 };
 
-const watchRewind = (ctx: CommandContext, poll: () => Promise<RewindProgress>): Promise<RewindProgress> => {
+const watchRewind = (ctx: CommandContext, { end }: Rewinding): Promise<RewindProgress> => {
+  const poll = async () =>
+    typeof end === 'function' ? { steps: [], isDone: await end() } : clusterProgress(ctx, end);
   const began = Date.now();
   return watch<RewindProgress, string>(
     ctx,
@@ -68,70 +62,12 @@ const watchRewind = (ctx: CommandContext, poll: () => Promise<RewindProgress>): 
   );
 };
 
-/** What differs between MySQL, and a cluster or a single server of PostgreSQL. */
-interface Rewinding {
-  readonly plan: RewindReport | ServiceRewindReport;
-  readonly text: string;
-  readonly order: () => Promise<void>;
-  readonly poll: () => Promise<RewindProgress>;
-  /** Absent: the new primary's agent starts the first backup. */
-  readonly backUp?: () => Promise<unknown>;
-  readonly doneText: string;
-}
-
-const userOf = ({ env }: CommandContext): string => env['SUDO_USER'] ?? env['USER'] ?? 'root';
-
-const ofCluster = async (ctx: CommandContext, wanted: Wanted): Promise<Rewinding> => {
-  const { backUpUnlessDone, orderRewind, planFor } = await import('../../backup/jobs/rewind.ts');
-  const options = { ...ctx, ...wanted };
-  const plan = await planFor(options);
-  return {
-    plan,
-    text: rewindText(plan),
-    order: () => orderRewind(options, plan, userOf(ctx)),
-    poll: () => poll(ctx, plan),
-    backUp: () => backUpUnlessDone(options),
-    doneText: `${plan.cluster} is rewound; once you no longer need the old data, run agent rebuild --forget on each host`,
-  };
-};
-
-/** Undefined if the command is about MySQL. */
-const ofService = async (ctx: CommandContext, wanted: Wanted): Promise<Rewinding | undefined> => {
-  const open = await (await import('../../backup/pgbackrest/jobs/open.ts')).findRepository(
-    ctx,
-    optionText(ctx.options, 'service'),
-  );
-  if (open === undefined) return undefined;
-  const { isRewound, orderRewind, planRewind } = await import('../../backup/pgbackrest/jobs/rewind.ts');
-  const { backUp } = await import('../../backup/pgbackrest/jobs/backup.ts');
-  if (open.repository.isShared) {
-    const cluster = await import('../../backup/pgbackrest/jobs/rewind-cluster.ts');
-    const plan = await cluster.planClusterRewind(ctx, open, wanted);
-    return {
-      plan,
-      text: clusterRewindText(plan),
-      order: () => cluster.orderClusterRewind(ctx, open, { ...wanted, plan, by: userOf(ctx) }),
-      poll: () => poll(ctx, plan),
-      doneText: `${plan.cluster} is rewound; once you no longer need the old data, run rm -r ${plan.kept} on each host`,
-    };
-  }
-  const plan = await planRewind(open, wanted);
-  return {
-    plan,
-    text: serviceRewindText(plan),
-    order: () => orderRewind(open, wanted),
-    poll: async () => ({ steps: [], isDone: await isRewound(open) }),
-    backUp: () => backUp(open, 'due'),
-    doneText: `${plan.service} is rewound; once you no longer need the old data, run rm -r ${plan.kept}`,
-  };
-};
-
 export const command: Command = {
   usage: ['--to END [--from ID] [--dry-run]', '--to END [--from ID] --yes [--timeout DURATION]'],
   about:
-    'Restores the data of all hosts to a point in time, from a backup and the archived binary logs. It\n' +
+    'Restores the data of all hosts to a point in time, from a backup and the archived logs. It\n' +
     'shows which transactions would be discarded. With --yes it archives those, stops all servers, keeps\n' +
-    'their data in lost+found, and restores. After the loss of all hosts, --to latest restores the\n' +
+    'their data on the same disk, and restores. After the loss of all hosts, --to latest restores the\n' +
     'cluster in the same group. A single PostgreSQL server runs during its restore, and then restarts.\n\n' +
     'Exits 0 when all servers have the data, 4 if it is refused, 75 after the timeout. Without --yes it\n' +
     'exits 2 if it could start.',
@@ -155,9 +91,12 @@ export const command: Command = {
         "rewind needs a point in time: --to '2026-12-24 08:15:00' (UTC), --to '5 minutes ago', or --to latest",
       );
     await needDaemon(ctx, 'GET', '/names');
-    const doing = (line: string): void => void ctx.stderr.write(`${line}\n`);
-    const wanted = { id: optionText(ctx.options, 'from'), to, doing };
-    const rewinding = (await ofService(ctx, wanted)) ?? (await ofCluster(ctx, wanted));
+    const doing = doingOf(ctx);
+    const rewinding = await (await backupsOf(ctx)).planRewind({
+      id: optionText(ctx.options, 'from'),
+      to,
+      doing,
+    });
     const { plan, text, doneText } = rewinding;
     const isDry = optionFlag(ctx.options, 'dry-run');
     if (isDry || !optionFlag(ctx.options, 'yes')) {
@@ -165,10 +104,10 @@ export const command: Command = {
       return isDry ? 'ok' : needsYes(ctx);
     }
     doing(text);
-    await rewinding.order();
+    await rewinding.order(ctx.env['SUDO_USER'] ?? ctx.env['USER'] ?? 'root');
     // Otherwise the agent would read the order at its next cycle. It may restart before it answers.
     await tryDaemon(ctx, 'POST', '/cycle', { deadlineMs: 2_000 });
-    const { isDone } = await watchRewind(ctx, rewinding.poll).catch((error: unknown) => {
+    const { isDone } = await watchRewind(ctx, rewinding).catch((error: unknown) => {
       // The usual remedy after Ctrl-C, to run it again, would order a second rewind.
       if (ctx.signal.aborted) return { isDone: false };
       throw error;

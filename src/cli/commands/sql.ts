@@ -4,9 +4,9 @@ import { serviceNamed } from '../../config/service-name.ts';
 import { runAttached } from '../../host/processes/attached.ts';
 import { OperatorError } from '../../model/errors.ts';
 import type { SqlClient } from '../../model/sql-client.ts';
+import { UsageError } from '../../model/usage-error.ts';
 import { readOwnReport } from '../../up/home.ts';
 import { type Command, type CommandContext, optionList, valued } from '../command.ts';
-import { UsageError } from '../usage-error.ts';
 import { askUp, homeOf, homeOption } from './up-status.ts';
 
 interface Candidate {

@@ -1,9 +1,9 @@
 /** The option `--to` of the commands that go back in time. */
 
-import { parseTo, type RestoreGoal } from '../../backup/binlogs/to.ts';
+import { parseTo, type RestoreGoal } from '../../backup/mysql/binlogs/to.ts';
 import { showMoment } from '../../lib/moment.ts';
+import { UsageError } from '../../model/usage-error.ts';
 import { type CommandContext, optionText, valued } from '../command.ts';
-import { UsageError } from '../usage-error.ts';
 
 export const toOption = valued(
   'to',

@@ -5,6 +5,7 @@ import { isatty } from 'node:tty';
 import { dismissWarden } from '../../host/processes/warden.ts';
 import { passSignalsOn } from '../../host/units/children.ts';
 import type { Exit } from '../../model/errors.ts';
+import { UsageError } from '../../model/usage-error.ts';
 import { upFile, upHome } from '../../up/config/places.ts';
 import { claimHome } from '../../up/home.ts';
 import { LogWriter } from '../../up/log-file.ts';
@@ -26,7 +27,6 @@ import {
 } from '../command.ts';
 import { bugReporter } from '../failure.ts';
 import { afterCopies, endSignals } from '../signals.ts';
-import { UsageError } from '../usage-error.ts';
 
 const upRequestOf = ({ options, env }: CommandContext): UpRequest => {
   if (options['root'] !== undefined) throw new UsageError('up: --root has no meaning here; use --home', 'up');

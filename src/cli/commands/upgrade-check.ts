@@ -1,10 +1,10 @@
 /** `agent upgrade --check`, which needs no running agent. */
 import { styled } from '../../lib/style.ts';
 import type { Exit } from '../../model/errors.ts';
+import { UsageError } from '../../model/usage-error.ts';
 import { checkText, hasErrors } from '../../upgrade/check/report.ts';
 import { checkUpgrade } from '../../upgrade/check/run.ts';
 import { type CommandContext, emit, optionText } from '../command.ts';
-import { UsageError } from '../usage-error.ts';
 
 export const runCheck = async (ctx: CommandContext): Promise<Exit> => {
   const { options } = ctx;

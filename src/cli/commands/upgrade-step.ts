@@ -1,9 +1,9 @@
 /** `agent upgrade-step JOB`: what hostkeel-upgrade.service runs. It is no command for people. */
 import { isFields, parseJson } from '../../lib/json.ts';
 import { type UpgradeJob, upgradeSteps } from '../../model/upgrade.ts';
+import { UsageError } from '../../model/usage-error.ts';
 import { runStep } from '../../upgrade/steps.ts';
 import type { Command } from '../command.ts';
-import { UsageError } from '../usage-error.ts';
 
 const isJob = (job: unknown): job is UpgradeJob =>
   isFields(job) && upgradeSteps.some((step) => step === job['step']);

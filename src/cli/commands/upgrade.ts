@@ -1,7 +1,8 @@
 /** `agent upgrade`: gives all servers of the cluster a new version, finishes that, or takes it back. */
-import { setTimeout as sleep } from 'node:timers/promises';
+import { again, poll } from '../../lib/poll.ts';
 import type { Exit } from '../../model/errors.ts';
 import type { UpgradeReport, UpgradeRequest } from '../../model/upgrade.ts';
+import { UsageError } from '../../model/usage-error.ts';
 import {
   type Command,
   type CommandContext,
@@ -13,7 +14,6 @@ import {
   optionText,
   valued,
 } from '../command.ts';
-import { UsageError } from '../usage-error.ts';
 import { needDaemon } from './daemon-client.ts';
 import { refuseOnPostgresql } from './mysql-only.ts';
 import { naming } from './naming.ts';
@@ -59,7 +59,14 @@ const watch = async (
   const began = Date.now();
   const shown = new Map<string, string>();
   let [report, answered, awaitsRetry] = [first, began, hasFailed(first)];
-  for (;;) {
+  let isFirst = true;
+  return poll({ everyMs: pollMs, signal: ctx.signal }, async () => {
+    try {
+      if (!isFirst) [report, answered] = [await current(ctx), Date.now()];
+    } catch (error) {
+      if (Date.now() - answered > deadlineMs) throw error;
+    }
+    isFirst = false;
     const elapsedMs = Date.now() - began;
     for (const { instance, activity } of report.hosts) {
       if ((shown.get(instance) ?? '') !== activity)
@@ -71,13 +78,8 @@ const watch = async (
     awaitsRetry &&= hasFailed(report) && elapsedMs < deadlineMs;
     if (report.state !== 'running' || (hasFailed(report) && !awaitsRetry) || elapsedMs >= timeoutMs)
       return report;
-    await sleep(pollMs, undefined, { signal: ctx.signal });
-    try {
-      [report, answered] = [await current(ctx), Date.now()];
-    } catch (error) {
-      if (Date.now() - answered > deadlineMs) throw error;
-    }
-  }
+    return again;
+  });
 };
 
 const conflicts = [

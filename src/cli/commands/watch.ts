@@ -1,6 +1,6 @@
 /** Follows an operation that the daemon runs for an operator. Prints each step once, when it is first seen. */
 
-import { setTimeout as sleep } from 'node:timers/promises';
+import { again, poll } from '../../lib/poll.ts';
 import type { Exit } from '../../model/errors.ts';
 import { type CommandContext, flag, needsYes, type OptionSpec, optionMs, valued } from '../command.ts';
 
@@ -46,17 +46,20 @@ const elapsed = (ms: number): string => `${(ms / 1_000).toFixed(1).padStart(6)} 
 export const watch = async <Report, Step>(
   ctx: CommandContext,
   first: Report,
-  { poll, stepsOf, stepText, isOver }: Watched<Report, Step>,
+  { poll: read, stepsOf, stepText, isOver }: Watched<Report, Step>,
 ): Promise<Report> => {
-  const until = Date.now() + timeoutOf(ctx);
   const printed = new Set<Step>();
-  for (let report = first; ; report = await poll()) {
+  let report = first;
+  let isFirst = true;
+  await poll({ everyMs: pollMs, withinMs: timeoutOf(ctx), signal: ctx.signal }, async (isLate) => {
+    if (!isFirst) report = await read();
+    isFirst = false;
     const { steps, elapsedMs } = stepsOf(report);
     for (const step of steps.filter((s) => !printed.has(s))) {
       printed.add(step);
       ctx.stderr.write(`${elapsed(elapsedMs)}${stepText(step, report)}\n`);
     }
-    if (isOver(report) || Date.now() >= until) return report;
-    await sleep(pollMs, undefined, { signal: ctx.signal });
-  }
+    return isOver(report) || isLate() ? undefined : again;
+  });
+  return report;
 };

@@ -2,6 +2,7 @@
  * Removes a service that has left the configuration. Each step can be repeated, and the records go last. So a removal that
  * was killed is still shown by `agent status`, and the same command finishes it.
  */
+
 import { loadConfig } from '../../config/load.ts';
 import { footprintOf } from '../../daemon/wiring/footprints.ts';
 import { planRemoval, refuseUnconfirmed } from '../../engine/plan/removal.ts';
@@ -12,6 +13,7 @@ import type { CallContext } from '../../model/call.ts';
 import type { AgentConfig, Paths } from '../../model/config.ts';
 import { OperatorError } from '../../model/errors.ts';
 import type { Removal, RemovalRequest, ServiceRecord } from '../../model/footprint.ts';
+import { withoutNotes } from '../../model/note.ts';
 import type { AgentState } from '../../model/state.ts';
 import { profiles } from '../../services/index.ts';
 import type { RemovalReport } from '../../status/reports/removal.ts';
@@ -94,12 +96,10 @@ const changing =
   };
 
 /** The notes say what was done to the data, such as migrations. They last as long as it does. */
-const withoutNotes =
+const withoutNotesOf =
   (service: string) =>
-  (state: AgentState): AgentState => ({
-    ...state,
-    notes: without(state.notes, (key) => key.startsWith(`${service}.`)),
-  });
+  (state: AgentState): AgentState =>
+    withoutNotes(state, (key) => key.startsWith(`${service}.`));
 
 const forgetting = (state: AgentState, { service, units, keptData }: Removal): AgentState => {
   const isStage = (name: string): boolean => name === service || name.startsWith(`${service}/`);
@@ -139,7 +139,7 @@ const carryOut = async (
     await state.update(changing(removal.service, { erasing: true }));
     // An earlier removal may have left something under the name that this one needs.
     for (const path of removal.data) await erase(path, ctx).then(() => condemn(path));
-    await state.update(withoutNotes(removal.service));
+    await state.update(withoutNotesOf(removal.service));
     for (const path of removal.data) await erase(path, ctx);
   }
   // Only now is a data directory known to be empty: a program may write its data as it stops.

@@ -2,9 +2,12 @@
  * Drives an Auto Scaling lifecycle hook: sends heartbeats while this host is not ready, then completes the hook. Without
  * heartbeats a hook ends at its timeout, which is shorter than the copy of a large server. Pure.
  */
+
 import { showDuration } from '../../lib/quantity.ts';
 import type { Facts } from '../../model/facts.ts';
+import { field } from '../../model/fields.ts';
 import type { Identity } from '../../model/membership.ts';
+import { declareNote } from '../../model/note.ts';
 import type { DesiredStage, Want } from '../../model/want.ts';
 
 /** What must happen before the hook can be completed. */
@@ -32,20 +35,25 @@ const longestMs = 3 * 3_600_000;
 /** A reading requested within this time after the hook was completed may still show the host waiting, ms. */
 export const releasedMs = 60_000;
 
-const noteKey = 'agent.hook';
+export const hookNote = declareNote('agent.hook', 'The lifecycle hook that holds this instance', {
+  hook: field.text('its name'),
+  since: field.number('when the wait began, Unix ms'),
+  prolonged: field.number('when the last heartbeat was sent, Unix ms'),
+  released: field.number('when it was completed, Unix ms'),
+});
 
 /** When the wait on this hook began, and when the last heartbeat was sent; ms since the Unix epoch. */
 const notedOf = ({ at, state }: Pick<Facts, 'at' | 'state'>, hook: string) => {
-  const { hook: noted, since, prolonged } = state.notes[noteKey] ?? {};
-  if (noted !== hook || typeof since !== 'number' || typeof prolonged !== 'number') return undefined;
+  const { hook: noted, since, prolonged } = hookNote().read(state);
+  if (noted !== hook || since === undefined || prolonged === undefined) return undefined;
   const isOurs = since <= prolonged && prolonged <= at.wall && at.wall - prolonged <= longestMs;
   return isOurs ? { since, prolonged } : undefined;
 };
 
 /** When the hook was last completed, ms since the Unix epoch; undefined if that was not recently. */
 const releasedAt = ({ at, state }: Pick<Facts, 'at' | 'state'>, hook: string): number | undefined => {
-  const { hook: noted, released } = state.notes[noteKey] ?? {};
-  if (noted !== hook || typeof released !== 'number') return undefined;
+  const { hook: noted, released } = hookNote().read(state);
+  if (noted !== hook || released === undefined) return undefined;
   // If the clock was set back since then, the time is unknown, and the hook is completed again.
   return released <= at.wall && at.wall - released <= longestMs ? released : undefined;
 };
@@ -77,7 +85,7 @@ const notedCall = (
   kind: 'cloud.prolong' | 'cloud.release',
   { stage, hook, because }: HookWait,
   place: Place,
-  times: { readonly [name: string]: number },
+  times: { readonly since?: number; readonly prolonged?: number; readonly released?: number },
 ): readonly Want[] => [
   { kind: 'do', step: { id: `${stage}/${kind}/${hook}`, kind, ...place, hook, because } },
   {
@@ -86,7 +94,7 @@ const notedCall = (
       id: `${stage}/state.note/${hook}`,
       kind: 'state.note',
       patch: {},
-      notes: { [noteKey]: { hook, ...times } },
+      notes: hookNote().write({ hook, ...times }),
       because:
         kind === 'cloud.prolong' ? 'a heartbeat extended the lifecycle hook' : 'the hook was completed',
     },

@@ -1,4 +1,5 @@
 /** The daemon's side of notifications. The notifier is loaded only once a configuration names a receiver. */
+import { repeat } from '../../lib/poll.ts';
 import { OperatorError } from '../../model/errors.ts';
 import { channelsOf } from '../../model/notification.ts';
 import type { Warning } from '../../model/overview.ts';
@@ -21,11 +22,14 @@ const warningsOf = ({ channel, failure }: ChannelReport): readonly Warning[] =>
     ? [{ ...failure, kind: 'configuration', because: `notifications by ${channel} fail: ${failure.because}` }]
     : [];
 
+const stepMs = 2_000;
+
 export class Alerts {
   readonly #deps: AlertsDeps;
   readonly #signal: AbortSignal;
   #starting: Promise<void> | undefined;
   #notifier: Notifier | undefined;
+  readonly #started = Promise.withResolvers<Notifier>();
 
   constructor(deps: AlertsDeps, signal: AbortSignal) {
     this.#deps = deps;
@@ -42,12 +46,23 @@ export class Alerts {
     this.#starting ??= import('./start.ts')
       .then(async ({ startNotifier }) => {
         this.#notifier = await startNotifier(this.#deps, this.#signal);
+        this.#started.resolve(this.#notifier);
       })
       .catch((err: unknown) => {
         this.#starting = undefined;
         this.#deps.log.error({ err }, 'the notifier did not start');
       });
     await this.#starting;
+  }
+
+  /** Keeps the notifier going, from the time when it is configured. */
+  async run(signal: AbortSignal): Promise<void> {
+    const { clock, log } = this.#deps;
+    await this.start();
+    const notifier = await this.#started.promise;
+    await repeat({ everyMs: stepMs, clock, signal }, () =>
+      notifier.step().catch((err: unknown) => signal.aborted || log.error({ err }, 'the notifier failed')),
+    );
   }
 
   /** For `agent notify`. */

@@ -1,4 +1,4 @@
-/** Connects the notifier to the running agent, its disk and the receivers, and keeps it going. */
+/** Connects the notifier to the running agent, its disk and the receivers. */
 import { readFile } from 'node:fs/promises';
 import { clusterStatuses } from '../../cluster/record/epochs.ts';
 import type { Snapshot, StatusBoard } from '../../engine/cycle/snapshot.ts';
@@ -30,7 +30,8 @@ export interface AlertsDeps {
   readonly peers: (config: AgentConfig) => Peers;
 }
 
-const [stepMs, peersMs, sendMs] = [2_000, 2_000, 10_000];
+const peersMs = 2_000;
+const sendMs = 10_000;
 
 const ofCluster = ({ status }: AlertsDeps['agent'], answers: readonly PeerAnswer[]) =>
   status === undefined ? [] : clusterStatuses(answers, status.cluster, status.incarnation);
@@ -55,7 +56,6 @@ const observer = ({ agent, board, overviews }: AlertsDeps): NotifierDeps['observ
   };
 };
 
-/** It runs until the signal aborts. */
 export const startNotifier = async (deps: AlertsDeps, signal: AbortSignal): Promise<Notifier> => {
   const { clock, log, agent } = deps;
   const [path, aws] = [`${deps.paths.state}/alerts.json`, createAws()];
@@ -88,14 +88,5 @@ export const startNotifier = async (deps: AlertsDeps, signal: AbortSignal): Prom
     },
     parseJson(await readFile(path, 'utf8').catch(() => '')),
   );
-  const run = async (): Promise<void> => {
-    while (!signal.aborted) {
-      await notifier
-        .step()
-        .catch((err: unknown) => signal.aborted || log.error({ err }, 'the notifier failed'));
-      await clock.sleep(stepMs, signal).catch(() => undefined);
-    }
-  };
-  void run();
   return notifier;
 };

@@ -1,5 +1,7 @@
 /** Answers `/peer`, where the other agents ask for this one's status (the trust rule in docs/internals/protocol.md). */
+
 import { epochAsked } from '../../failover/lease/renewals-granted.ts';
+import { serverReport } from '../../failover/role/server-report.ts';
 import type { PeerStatus } from '../../model/peer.ts';
 import { challengeHeader, requestHeader, sealedType } from '../../providers/peers/exchange.ts';
 import { nonceShape, signatureHeader, wakeHeader } from '../../providers/peers/sign.ts';
@@ -78,7 +80,7 @@ const asOfOlderRelease = (status: PeerStatus): object => ({
   services: Object.fromEntries(
     Object.entries(status.services).map(([name, fields]) => [
       name,
-      'dialect' in fields ? only(fields, olderServerFields) : fields,
+      serverReport.decode(fields).dialect === undefined ? fields : only(fields, olderServerFields),
     ]),
   ),
 });

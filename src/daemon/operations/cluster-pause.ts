@@ -8,6 +8,7 @@ import { decodeRecord, encode } from '../../cluster/record/entries.ts';
 import { createIfOurs } from '../../engine/apply/create-entry.ts';
 import type { Snapshot } from '../../engine/cycle/snapshot.ts';
 import type { BoundService } from '../../engine/profile/bind.ts';
+import { again, poll } from '../../lib/poll.ts';
 import type { CallContext } from '../../model/call.ts';
 import { OperatorError } from '../../model/errors.ts';
 import type { Facts } from '../../model/facts.ts';
@@ -118,20 +119,17 @@ export class ClusterPauses implements ClusterPauseControl {
    */
   async #awaitEffect(wanted: 'enabled' | 'disabled' | undefined): Promise<ClusterPauseReport> {
     const { clock, roles, cycle, services } = this.#deps;
-    const end = clock.now().mono + carryOutMs.all;
-    for (;;) {
+    return poll({ everyMs: carryOutMs.between, withinMs: carryOutMs.all, clock }, async (isOver) => {
       roles()?.expire();
       const snapshot = await cycle();
       const { facts } = snapshot;
       const recoveries = recoveriesOf(facts, services());
       const report = clusterPauseReport(recoveries, clusterPause(facts.roles, facts.at));
       if (wanted === undefined || recoveries === undefined || report.recoveries === wanted) return report;
-      if (clock.now().mono >= end) {
-        const because = report.because ?? failureReasonOf(snapshot, report.recoveries === 'enabled');
-        return because === undefined ? report : { ...report, because };
-      }
-      await clock.sleep(carryOutMs.between);
-    }
+      if (!isOver()) return again;
+      const because = report.because ?? failureReasonOf(snapshot, report.recoveries === 'enabled');
+      return because === undefined ? report : { ...report, because };
+    });
   }
 
   /** Writes the entry and returns its number; 0 if none was needed. */

@@ -2,9 +2,11 @@
  * Asks the primary and its successor what would block a switchover. The inquiry is published in this agent's status, and
  * not saved.
  */
+
 import { type Answers, answersTo } from '../../failover/switchover/blockers.ts';
 import type { Clock } from '../../host/clock/port.ts';
 import type { Wakeups } from '../../host/clock/wakeups.ts';
+import { again, poll } from '../../lib/poll.ts';
 import type { Inquiry, SwitchoverPlan } from '../../model/switchover.ts';
 import { routerCheckMs } from '../../model/verdict.ts';
 import type { RunningAgent } from '../agent.ts';
@@ -61,17 +63,15 @@ export class Inquirer {
     this.#current = inquiry;
     wakeups.wake('a switchover is planned');
     try {
-      for (;;) {
+      return await poll({ everyMs: pollMs, clock }, async () => {
         const answers = this.#answers(inquiry);
         const isEnding = ends && answers.blockers.length > 0;
         const isOver = clock.now().mono - mono >= (isEnding ? patienceMs.ending : patienceMs.answers);
-        if ((answers.complete && !isEnding) || isOver) {
-          // The primary has seen the inquiry. Routers need one more check to notice it.
-          if (imminent && answers.blockers.length === 0) await clock.sleep(2 * routerCheckMs);
-          return answers;
-        }
-        await clock.sleep(pollMs);
-      }
+        if (!(answers.complete && !isEnding) && !isOver) return again;
+        // The primary has seen the inquiry. Routers need one more check to notice it.
+        if (imminent && answers.blockers.length === 0) await clock.sleep(2 * routerCheckMs);
+        return answers;
+      });
     } finally {
       if (this.#current === inquiry) this.#current = undefined;
       wakeups.wake('a switchover was planned');

@@ -1,6 +1,8 @@
 /** Tracks whether this host is about to be lost: to a Spot interruption, a scheduled event or a shutdown. In memory only. */
+
 import type { Clock } from '../../host/clock/port.ts';
 import type { Wakeups } from '../../host/clock/wakeups.ts';
+import { repeat } from '../../lib/poll.ts';
 import type { CallContext } from '../../model/call.ts';
 import type { Log } from '../../model/log.ts';
 import { type Notice, noticeText } from '../../model/notice.ts';
@@ -34,12 +36,10 @@ export class Notices {
   /** Polls until the signal aborts. While the cloud does not answer, the last notice is kept. */
   async watch(polled: () => void, signal: AbortSignal): Promise<void> {
     const { clock, notice } = this.#deps;
-    for (;;) {
-      await clock.sleep(askedEveryMs, signal).catch(() => undefined);
-      if (signal.aborted) return;
+    await repeat({ everyMs: askedEveryMs, isDelayed: true, clock, signal }, async () => {
       this.#take(await notice({ signal, deadlineMs: askedEveryMs }).catch(() => this.#current));
       if (!signal.aborted) polled();
-    }
+    });
   }
 
   #take(next: Notice | undefined): void {

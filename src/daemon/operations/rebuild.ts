@@ -3,6 +3,7 @@
  * order is kept in memory only, and ends once the old data is moved aside. From then on, the state on disk drives the rest.
  */
 
+import { serverReport } from '../../failover/role/server-report.ts';
 import type { Measure } from '../../host/processes/size.ts';
 import { messageOf } from '../../lib/message.ts';
 import { OperatorError } from '../../model/errors.ts';
@@ -233,7 +234,7 @@ export class Rebuild implements RebuildControl {
     const since = decision.kind === 'refuse' ? (begun.refusedSince ?? now) : undefined;
     if (decision.kind === 'refuse' && now - (since ?? now) >= patienceMs)
       return this.#drop(begun, decision.reasons);
-    const isPublished = status?.services[service]?.['rebuilds'] === true;
+    const isPublished = serverReport.anyAge(status, service).rebuilds;
     const published = order.toldSince === undefined && isPublished ? { ...order, toldSince: now } : order;
     this.#begun = { ...rest, order: published, ...(since === undefined ? {} : { refusedSince: since }) };
     return published;

@@ -3,8 +3,10 @@
  * has announced its loss. Retries while it is refused. A started switchover stops writes for a moment, so a failed one is
  * retried with a growing delay. Nothing is saved on disk: a restarted agent sees again that its host is leaving.
  */
+
 import { type Leave, leaveOf } from '../../failover/switchover/announced.ts';
 import type { Clock } from '../../host/clock/port.ts';
+import { doublingMs } from '../../lib/backoff.ts';
 import { messageOf } from '../../lib/message.ts';
 import { showDuration } from '../../lib/quantity.ts';
 import type { AgentConfig } from '../../model/config.ts';
@@ -80,8 +82,7 @@ export class TerminationSwitchover {
 
   /** Delays the next try. If the switchover succeeds, this host is no longer the primary and does not try again. */
   #hold(because: string, firstMs: number): void {
-    const ms = Math.min(longestMs, firstMs * 2 ** this.#begun);
-    this.#begun++;
+    const ms = doublingMs({ firstMs, capMs: longestMs }, ++this.#begun);
     this.#notBeforeMono = this.#deps.clock.now().mono + ms;
     this.#logOnce(
       `${because}: a switchover has started; if it fails, the next try is in ${showDuration(ms)}`,

@@ -2,14 +2,22 @@
 
 import type { StatusBoard } from '../../engine/cycle/snapshot.ts';
 import { upgradeClusterOf } from '../../failover/upgrade/cluster.ts';
-import { newerOrder, savedOrder, upgradeIn, upgradeNotes } from '../../failover/upgrade/order.ts';
+import {
+  newerOrder,
+  savedOrder,
+  upgradeOrderNote,
+  upgradeStatusReport,
+  upgradeSwitchoverNote,
+} from '../../failover/upgrade/order.ts';
 import { upgradeReport } from '../../failover/upgrade/report.ts';
 import { orderFor, planOf } from '../../failover/upgrade/request.ts';
 import type { StateHolder } from '../../host/state/holder.ts';
+import { doublingMs } from '../../lib/backoff.ts';
 import { messageOf } from '../../lib/message.ts';
 import { OperatorError } from '../../model/errors.ts';
 import type { Facts } from '../../model/facts.ts';
-import type { JsonObject } from '../../model/json.ts';
+import type { NoteWrites } from '../../model/note.ts';
+import { withNotes } from '../../model/note.ts';
 import type { UpgradeReport, UpgradeRequest } from '../../model/upgrade.ts';
 import type { UpgradeControl } from '../http/listeners.ts';
 import { identityUnread, type OperationDeps } from './operation.ts';
@@ -48,7 +56,7 @@ export class Upgrade implements UpgradeControl {
     const order = orderFor(input, request);
     if (order === undefined) return upgradeReport(last, cluster);
     if (go) {
-      await this.#note(upgradeNotes.order(service), order);
+      await this.#note(upgradeOrderNote(service).write(order));
       log.warn(
         { from: order.from, to: order.to, goal: order.goal },
         'an operator changes the version of the servers',
@@ -66,9 +74,9 @@ export class Upgrade implements UpgradeControl {
     }
   }
 
-  #check({ published = {} }: Facts): void {
-    for (const [service, fields] of Object.entries(published)) {
-      const { order, successors = [] } = upgradeIn(fields) ?? {};
+  #check(facts: Facts): void {
+    for (const service of Object.keys(facts.published ?? {})) {
+      const { order, successors = [] } = upgradeStatusReport.own(facts, service).upgrade ?? {};
       if (order === undefined || successors.length === 0 || this.#deps.agent.status?.paused) continue;
       this.#switchOver(service, order.number, successors).catch((error: unknown) =>
         this.#deps.log.warn({}, `the upgrade could not ask for its switchover: ${messageOf(error)}`),
@@ -83,16 +91,20 @@ export class Upgrade implements UpgradeControl {
     if (clock.now().mono < tries.notBefore) return;
     tries.notBefore = clock.now().mono + retryMs.begun;
     const { begun, reasons } = await switchover.ask(successors[tries.asked++ % successors.length], true);
-    const delayMs = begun ? Math.min(retryMs.longest, retryMs.begun * 2 ** tries.begun++) : retryMs.refused;
+    const delayMs = begun
+      ? doublingMs({ firstMs: retryMs.begun, capMs: retryMs.longest }, ++tries.begun)
+      : retryMs.refused;
     tries.notBefore = clock.now().mono + delayMs;
-    await this.#note(upgradeNotes.switchover(service), {
-      number,
-      because: reasons.map(({ because }) => because).join('; '),
-    });
+    await this.#note(
+      upgradeSwitchoverNote(service).write({
+        number,
+        because: reasons.map(({ because }) => because).join('; '),
+      }),
+    );
   }
 
-  async #note(key: string, value: JsonObject): Promise<void> {
-    await this.#deps.state.update((before) => ({ ...before, notes: { ...before.notes, [key]: value } }));
+  async #note(writes: NoteWrites): Promise<void> {
+    await this.#deps.state.update((before) => withNotes(before, writes));
   }
 
   #read() {

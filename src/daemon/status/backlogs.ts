@@ -1,6 +1,6 @@
 /** Measures how fast this host's server applies its backlog, from one pass to the next. Only `agent status` uses the result. */
-import { isFields } from '../../lib/json.ts';
-import type { JsonObject } from '../../model/json.ts';
+import type { ServerReport } from '../../failover/role/server-report.ts';
+import { serverReport } from '../../failover/role/server-report.ts';
 import type { PeerStatus } from '../../model/peer.ts';
 
 interface Sample {
@@ -24,7 +24,7 @@ const sampled = (before: readonly Sample[], now: Sample): readonly Sample[] => {
   return [...before.slice(0, -1).filter(({ mono }) => now.mono - mono <= windowMs), last, now];
 };
 
-const paceOf = (samples: readonly Sample[], now: Sample): JsonObject => {
+const paceOf = (samples: readonly Sample[], now: Sample): NonNullable<ServerReport['backlog']> => {
   const [first = now, last = now] = [samples[0], samples.at(-1)];
   if (now.mono - last.mono >= stillMs) return { stillSeconds: Math.floor((now.mono - last.mono) / 1_000) };
   const [ms, applied] = [now.mono - first.mono, first.left - now.left];
@@ -43,15 +43,18 @@ export class Backlogs {
     return { ...status, services: Object.fromEntries(services) };
   }
 
-  #of(service: string, published: JsonObject, mono: number): JsonObject {
-    const { backlog } = published;
-    const left = isFields(backlog) ? backlog['transactionsLeft'] : undefined;
-    if (typeof left !== 'number') {
+  #of(service: string, published: object, mono: number): object {
+    const { backlog } = serverReport.decode(published);
+    const left = backlog?.transactionsLeft;
+    if (left === undefined) {
       this.#samples.delete(service);
       return published;
     }
     const samples = sampled(this.#samples.get(service) ?? [], { mono, left });
     this.#samples.set(service, samples);
-    return { ...published, backlog: { ...(backlog as JsonObject), ...paceOf(samples, { mono, left }) } };
+    return {
+      ...published,
+      ...serverReport.write({ backlog: { ...backlog, ...paceOf(samples, { mono, left }) } }),
+    };
   }
 }

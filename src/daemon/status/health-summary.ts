@@ -3,6 +3,7 @@
  * unencrypted. The reasons are kept apart.
  */
 
+import { serviceReport } from '../../cluster/reports/service.ts';
 import type { Snapshot, StatusBoard } from '../../engine/cycle/snapshot.ts';
 import type { ServicePorts } from '../../engine/profile/profile.ts';
 import type { Clock } from '../../host/clock/port.ts';
@@ -138,7 +139,7 @@ export class ArbiterProbe {
     const { agent, service, clock } = this.#deps;
     const limits = { signal: new AbortController().signal, deadlineMs: askMs };
     const wanted = (agent.assembled?.services ?? []).filter(
-      ({ name }) => agent.facts?.published?.[name]?.['spare'] !== true,
+      ({ name }) => !serviceReport.own(agent.facts, name).spare,
     );
     const down = await Promise.all(
       wanted.map(async ({ name, isDown }) =>

@@ -1,14 +1,10 @@
 /** Says which values of the secret this host has applied. A rotation takes its next step by that. */
+
 import type { Snapshot, StatusBoard } from '../../engine/cycle/snapshot.ts';
-import { isFields } from '../../lib/json.ts';
-import type { JsonObject } from '../../model/json.ts';
 import type { KeysStatus, PeerStatus } from '../../model/peer.ts';
 import { lastKnown } from '../../model/reading.ts';
 import { keyIds } from '../../providers/secrets/ids.ts';
-
-/** A server can be behind while no stage waits: a replica gets a new password from its primary. */
-const isBehind = ({ keysPending, logins }: JsonObject): boolean =>
-  keysPending === true || (isFields(logins) && (logins.settled === false || logins.current === false));
+import { usesOldKeys } from '../../services/reports.ts';
 
 const appliedIn = ({ facts, outcome }: Snapshot): KeysStatus | undefined => {
   const bundle = lastKnown(facts.secrets)?.value;
@@ -16,7 +12,7 @@ const appliedIn = ({ facts, outcome }: Snapshot): KeysStatus | undefined => {
     ({ result, pending }) =>
       result === 'failed' || result === 'waiting' || pending.some(({ window }) => window === undefined),
   );
-  const services = Object.entries(facts.published ?? {}).filter(([, status]) => isBehind(status));
+  const services = Object.entries(facts.published ?? {}).filter(([, report]) => usesOldKeys(report));
   const unfinished = [...new Set([...stages.map(({ name }) => name), ...services.map(([name]) => name)])];
   return bundle && { ids: keyIds(bundle), unfinished };
 };

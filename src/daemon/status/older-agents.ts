@@ -2,16 +2,17 @@
  * Decides who may ask without a signature, because an agent of an older release may be asking (the trust rule in
  * docs/internals/protocol.md). Only a member's own signed answer shows that its agent is an older one.
  */
-import * as z from 'zod';
+
+import { serviceReport } from '../../cluster/reports/service.ts';
 import { newestVoters } from '../../cluster/voters/listed.ts';
 import { originOf } from '../../failover/lossless/origin.ts';
 import type { Clock } from '../../host/clock/port.ts';
 import type { AgentConfig } from '../../model/config.ts';
-import type { JsonObject } from '../../model/json.ts';
 import type { PeerAnswer } from '../../model/peer.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { Voter } from '../../model/roles.ts';
 import type { Peers } from '../../providers/peers/port.ts';
+import { isSecured } from '../../services/reports.ts';
 import type { RunningAgent } from '../agent.ts';
 
 export interface OlderAgentsDeps {
@@ -27,16 +28,6 @@ const probeIntervalMs = 200;
 const probeTimeoutMs = 1_000;
 /** How many requests may wait for a probe. Others are refused at once. */
 const maxWaiting = 16;
-
-const pulsarSecurity = z.object({
-  postures: z.array(z.object({ accepts: z.record(z.string(), z.unknown()) })),
-});
-
-/** Whether a service, by what it publishes, has begun to use TLS or Pulsar's tokens. */
-const isSecured = ({ serverTls, security }: JsonObject): boolean =>
-  serverTls !== undefined ||
-  pulsarSecurity.safeParse(security).data?.postures.some(({ accepts }) => Object.keys(accepts).length > 0) ===
-    true;
 
 export class OlderAgents {
   readonly #deps: OlderAgentsDeps;
@@ -82,7 +73,9 @@ export class OlderAgents {
     if (record === undefined || own.length === 0 || own.some(isSecured)) return false;
     if (record.opened.length > 0) return originOf(record) === undefined;
     // Pulsar's record has no origin. Its services are kept from the instance metadata where a later release has set them up.
-    return (record.slots ?? []).length > 0 && own.every((fields) => fields['deniesMetadata'] !== true);
+    return (
+      (record.slots ?? []).length > 0 && own.every((report) => !serviceReport.decode(report).deniesMetadata)
+    );
   }
 
   #note(answers: readonly PeerAnswer[], mono: number): void {

@@ -3,20 +3,14 @@
 import { highestClaim } from '../../cluster/record/epochs.ts';
 import type { BoundService } from '../../engine/profile/bind.ts';
 import { ballotOf } from '../../failover/election/outage.ts';
+import { serverIn } from '../../failover/role/server-report.ts';
 import type { AgentConfig } from '../../model/config.ts';
 import type { Facts } from '../../model/facts.ts';
-import type { JsonObject } from '../../model/json.ts';
 import type { GovernorStatus, PeerStatus } from '../../model/peer.ts';
 import { lastKnown } from '../../model/reading.ts';
-import type { Holder } from '../../model/roles.ts';
+import type { Published } from '../../model/report.ts';
 import { type AgentState, pauseInForce } from '../../model/state.ts';
 import type { Serving } from '../../model/verdict.ts';
-
-/** This host's holder identity. A service whose role is recorded publishes the identity of its data as `server`. */
-const holderOf = (instance: string, published: readonly JsonObject[]): Holder | undefined => {
-  const server = published.map((p) => p['server']).find((value) => typeof value === 'string');
-  return server === undefined ? undefined : { instance, server };
-};
 
 /**
  * Whether the saved state has caught up with the role record. A state that was lost or restored from an older copy is
@@ -68,7 +62,7 @@ export type FirstFacts = Pick<
 const statusOf = (
   facts: FirstFacts & Pick<Facts, 'state'>,
   config: AgentConfig,
-  published: readonly (readonly [service: string, status: JsonObject])[],
+  published: readonly (readonly [service: string, report: Published])[],
   governor?: GovernorStatus,
 ): PeerStatus | undefined => {
   const self = lastKnown(facts.identity)?.value;
@@ -77,10 +71,8 @@ const statusOf = (
   const acknowledged = facts.state.acknowledged;
   const ours = acknowledged !== undefined && acknowledged.incarnation === incarnation;
   const { closed } = facts.state;
-  const holder = holderOf(
-    self.instance,
-    published.map(([, status]) => status),
-  );
+  const services = Object.fromEntries(published);
+  const { server } = serverIn(services);
   return {
     v: 1,
     instance: self.instance,
@@ -93,7 +85,7 @@ const statusOf = (
     acknowledged: ours ? acknowledged.epoch : 0,
     voters: ours ? acknowledged.voters : 0,
     closedEpochs: closed?.incarnation === incarnation ? closed.epochs : [],
-    ...(holder === undefined ? {} : { holder }),
+    ...(server === undefined ? {} : { holder: { instance: self.instance, server } }),
     ...(pauseInForce(facts.state.pause, facts.at) === undefined ? {} : { paused: true as const }),
     ...(facts.failedSwitchover === undefined ? {} : { failedSwitchover: facts.failedSwitchover }),
     ...(facts.election === undefined ? {} : { ballot: ballotOf(facts.election) }),
@@ -102,7 +94,7 @@ const statusOf = (
     ...(facts.notice === undefined ? {} : { notice: facts.notice }),
     ...effectsOf(facts.state, incarnation),
     ...(governor === undefined ? {} : { governor }),
-    services: Object.fromEntries(published),
+    services,
   };
 };
 

@@ -3,8 +3,9 @@
  * agent waits for. A `systemctl reload` waits for READY too, so it brings READY forward. Feeds the watchdog only while the
  * loop keeps running.
  */
-import { defaultTerms } from '../../failover/lease/terms.ts';
+
 import type { Clock } from '../../host/clock/port.ts';
+import { defaultTerms } from '../../model/lease.ts';
 
 /** Sends lines to NOTIFY_SOCKET; does nothing when there is none. */
 export type Notify = (lines: readonly string[]) => void;

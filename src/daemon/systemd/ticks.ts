@@ -19,8 +19,13 @@ const takeEarlyReload = (runtime: string): boolean => {
 /** A loop that takes longer than this for one turn is hung. A cycle may include installing a package. */
 const longestTurnMs = 15 * 60_000;
 
-/** Starts the ticks for systemd, which also detect the reloads that come without SIGHUP. Returns the function that stops them. */
-export const keepTicking = (supervision: Supervision, runtime: string, reload: () => void): (() => void) => {
+/** Starts the ticks for systemd, which also detect the reloads that come without SIGHUP. */
+export const keepTicking = (
+  supervision: Supervision,
+  runtime: string,
+  reload: () => void,
+  signal: AbortSignal,
+): undefined => {
   const tick = (): NodeJS.Timeout => {
     if (supervision.missesReloads && takeEarlyReload(runtime)) {
       supervision.awaited();
@@ -32,5 +37,5 @@ export const keepTicking = (supervision: Supervision, runtime: string, reload: (
     }, supervision.tickMs);
   };
   let timer = tick();
-  return () => clearTimeout(timer);
+  signal.addEventListener('abort', () => clearTimeout(timer));
 };

@@ -1,6 +1,8 @@
 /** Checks the volumes of `host.volumes` beside the cycles. A cycle must not wait for them, and a full disk may stall it. */
+
 import type { Clock } from '../../host/clock/port.ts';
 import type { StateHolder } from '../../host/state/holder.ts';
+import { repeat } from '../../lib/poll.ts';
 import { lastKnown } from '../../model/reading.ts';
 import { pauseInForce } from '../../model/state.ts';
 import type { VolumeConfig, VolumeStatus } from '../../model/volume.ts';
@@ -29,12 +31,8 @@ export class VolumeWatch {
     return this.#growths?.map(({ status }) => status);
   }
 
-  async run(signal: AbortSignal): Promise<void> {
-    for (;;) {
-      await this.#deps.clock.sleep(everyMs, signal).catch(() => undefined);
-      if (signal.aborted) return;
-      await this.#check(signal);
-    }
+  run(signal: AbortSignal): Promise<void> {
+    return repeat({ everyMs, isDelayed: true, clock: this.#deps.clock, signal }, () => this.#check(signal));
   }
 
   /** One volume after the other, so that hung disks block only one of Node's file threads. */

@@ -8,14 +8,15 @@ import { serverKiller } from '../../failover/guard/kill.ts';
 import { type RenewalDeps, requestRenewal } from '../../failover/guard/renewal.ts';
 import type { PolledServer } from '../../failover/guard/writable-watch.ts';
 import { Prober } from '../../failover/guard/write-probe.ts';
-import { defaultTerms } from '../../failover/lease/terms.ts';
 import { lastReadingBy } from '../../host/fence/last-reading.ts';
 import { sqlFence } from '../../host/fence/sql.ts';
 import { withStopFence } from '../../host/fence/stop.ts';
 import { tmpfsLease } from '../../host/lease/tmpfs.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { FencedRecord, GuardedView } from '../../model/lease.ts';
+import { defaultTerms } from '../../model/lease.ts';
 import type { Log } from '../../model/log.ts';
+import { withNotes } from '../../model/note.ts';
 import type { AgentState } from '../../model/state.ts';
 import type { Opened } from './open.ts';
 import { watchOf } from './watch.ts';
@@ -66,7 +67,7 @@ export const withFencedNote =
   ({ note, since, because }: FencedRecord) =>
   (state: AgentState): AgentState =>
     isDeepStrictEqual(state.notes[note.key], note.instead)
-      ? { ...state, notes: { ...state.notes, [note.key]: { ...note.value, since, because } } }
+      ? withNotes(state, { [note.key]: { ...note.value, since, because } })
       : state;
 
 export const guardOf = (

@@ -5,7 +5,7 @@ import { launchStages, leavingStages } from '../../cluster/lifecycle/leaving.ts'
 import { type BoundService, hasLeader } from '../../engine/profile/bind.ts';
 import { healthCondition, launchCondition } from '../../failover/members/launched.ts';
 import { terminationCondition } from '../../failover/members/leaving.ts';
-import { publishedIn } from '../../failover/role/voters.ts';
+import { serverReport } from '../../failover/role/server-report.ts';
 import type { AgentConfig } from '../../model/config.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { GovernorStatus } from '../../model/peer.ts';
@@ -33,9 +33,7 @@ export const awaitedStages = (
   governor: GovernorStatus | undefined,
 ): readonly DesiredStage[] => {
   const self = lastKnown(facts.identity)?.value;
-  const elects = Object.values(facts.published ?? {}).some(
-    (status) => publishedIn(status).elects === 'first',
-  );
+  const elects = serverReport.ofEach(facts.published).some((report) => report.elects === 'first');
   // A single server has no successor, and without Orchestrator or an election nothing moves the primary.
   const votes = config.cluster.expected !== 1 && (elects || hasLeader(config, profiles));
   const launched = (): HookCondition | undefined => {

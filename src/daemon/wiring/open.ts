@@ -1,4 +1,5 @@
 /** Opens the agent: the starting point of every command that reads or changes the host. */
+import { rewoundNote } from '../../cluster/reports/rewind.ts';
 import { loadConfig } from '../../config/load.ts';
 import type { Engine } from '../../engine/cycle/cycle-deps.ts';
 import { type Adapters, createAdapters } from '../../engine/wiring/adapters.ts';
@@ -8,7 +9,7 @@ import { RenewalsGranted } from '../../failover/lease/renewals-granted.ts';
 import { fileStateStore } from '../../host/state/file.ts';
 import { type StateHolder, stateHolder } from '../../host/state/holder.ts';
 import type { Paths } from '../../model/config.ts';
-import { afterRewind, notedRewind } from '../../model/rewind.ts';
+import { afterRewind } from '../../model/rewind.ts';
 import type { SecretBundle } from '../../model/secret.ts';
 import type { AgentState, OwnerRecord } from '../../model/state.ts';
 import { verifyRequest } from '../../providers/peers/exchange.ts';
@@ -65,7 +66,7 @@ const assembler = (
   const online = paths.root === '/';
   const common = { adapters, state, env, onBug, onLogged, online, watchedSince, isLimited: needsNoCluster };
   const recordCopy = { path: `${paths.state}/record.json`, writes: isDaemon === true };
-  const rewind = notedRewind(state.now(), 'entered');
+  const rewind = rewoundNote().whole(state.now());
   return (loaded, see, signal, before) => {
     const engine: AssembleOptions['engine'] = (ports, config) =>
       owned(createEngine({ ...common, ports, config }), state, ownerFrom(paths.config, loaded.config));
@@ -82,7 +83,7 @@ const rewound = (state: AgentState): AgentState => {
   const { members } = state;
   return members === undefined
     ? state
-    : { ...state, members: { ...members, value: afterRewind(members.value, notedRewind(state, 'entered')) } };
+    : { ...state, members: { ...members, value: afterRewind(members.value, rewoundNote().whole(state)) } };
 };
 
 /** Reads the configuration and the state. Contacts nothing else yet. */

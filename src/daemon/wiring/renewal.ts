@@ -7,10 +7,10 @@ import {
   renewingUnit,
   withoutVote,
 } from '../../failover/guard/restart-renewal.ts';
-import { defaultTerms } from '../../failover/lease/terms.ts';
 import { tmpfsLease } from '../../host/lease/tmpfs.ts';
 import { systemctlBy } from '../../host/units/systemctl.ts';
 import { messageOf } from '../../lib/message.ts';
+import { defaultTerms } from '../../model/lease.ts';
 import type { Log } from '../../model/log.ts';
 import type { Opened } from './open.ts';
 

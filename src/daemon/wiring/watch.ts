@@ -7,9 +7,9 @@ import {
   WritableWatch,
   type WritableWatchDeps,
 } from '../../failover/guard/writable-watch.ts';
-import { defaultTerms } from '../../failover/lease/terms.ts';
 import { takeoverGraceMs } from '../../failover/role/types.ts';
 import { withDeadline } from '../../lib/deadline.ts';
+import { defaultTerms } from '../../model/lease.ts';
 import { profiles } from '../../services/index.ts';
 import type { Opened } from './open.ts';
 

@@ -2,18 +2,19 @@
  * Keeps an empty cluster from forming with weak keys. Only the creation of the record's first entries is refused. So a cluster that
  * runs is never affected, nor one that begins with data: its backups may need those keys. Pure.
  */
+import { rewoundNote } from '../../cluster/reports/rewind.ts';
 import { valueAt } from '../../config/path.ts';
 import type { BoundService } from '../../engine/profile/bind.ts';
+import type { ServerReport } from '../../failover/role/server-report.ts';
+import { serverReport } from '../../failover/role/server-report.ts';
 import type { AgentConfig } from '../../model/config.ts';
 import type { Facts } from '../../model/facts.ts';
-import type { JsonObject } from '../../model/json.ts';
 import { strongValue, weakness } from '../../model/key-strength.ts';
 import { lastKnown } from '../../model/reading.ts';
-import { notedRewind } from '../../model/rewind.ts';
 import { roleKeys } from '../../model/roles.ts';
 import type { Want } from '../../model/want.ts';
 
-const hasData = ({ adopted, blank }: JsonObject): boolean => adopted === true || blank === false;
+const hasData = ({ adopted, blank }: ServerReport): boolean => adopted || blank === false;
 
 const mayGetData = ({ services }: Pick<AgentConfig, 'services'>): boolean =>
   Object.values(services).some(
@@ -27,10 +28,7 @@ const foundsEmptyCluster = (want: Want, facts: Facts, config: Pick<AgentConfig, 
   const { key } = want.step;
   if (key !== roleKeys.writer(1) && (key !== roleKeys.voters(1) || mayGetData(config))) return false;
   const hosts = [facts.published, ...facts.peers.map(({ status }) => status?.services)];
-  return (
-    notedRewind(facts.state, 'entered') === undefined &&
-    !hosts.flatMap((services = {}) => Object.values(services)).some(hasData)
-  );
+  return rewoundNote().whole(facts.state) === undefined && !hosts.flatMap(serverReport.ofEach).some(hasData);
 };
 
 export const refusingWeakKeys =

@@ -1,9 +1,12 @@
 /** Builds the saved record of a stage's run, including the backoff after a failure. */
+
 import { backoffMs } from '../../lib/backoff.ts';
 import type { Exit } from '../../model/errors.ts';
-import { settingsStage, validationNote } from '../../model/plan.ts';
+import { withoutNotes } from '../../model/note.ts';
+import { settingsStage } from '../../model/plan.ts';
 import type { AgentState, StageRecord, Trial } from '../../model/state.ts';
 import type { Instant } from '../../model/time.ts';
+import { validationNote } from '../../model/validation-note.ts';
 
 /** The backoff is short, so that a host recovers soon once the cause is gone. */
 const rest = { firstMs: 5_000, capMs: 60_000 } as const;
@@ -125,10 +128,10 @@ export const nextRecord = (
 const isMeant = (name: string, stage: string | undefined): boolean =>
   stage === undefined || stage === name || stage === settingsStage(name);
 
-const withoutValidations = (state: AgentState, stage: string | undefined): AgentState['notes'] => {
+const withoutValidations = (state: AgentState, stage: string | undefined): AgentState => {
   const meant = Object.keys(state.stages).filter((name) => isMeant(name, stage));
-  const validationKeys = new Set(meant.map(validationNote));
-  return Object.fromEntries(Object.entries(state.notes).filter(([key]) => !validationKeys.has(key)));
+  const validationKeys = new Set(meant.map((name) => validationNote(name).key));
+  return withoutNotes(state, (key) => validationKeys.has(key));
 };
 
 /**
@@ -136,8 +139,7 @@ const withoutValidations = (state: AgentState, stage: string | undefined): Agent
  * settings are validated again.
  */
 export const withoutBackoff = (state: AgentState, stage?: string): AgentState => ({
-  ...state,
-  notes: withoutValidations(state, stage),
+  ...withoutValidations(state, stage),
   ...(state.rejected === undefined
     ? {}
     : {

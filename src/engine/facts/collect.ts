@@ -6,6 +6,7 @@ import { newestVoters } from '../../cluster/voters/listed.ts';
 import { trackElection } from '../../failover/election/outage.ts';
 import { type Claimed, trackClaimed } from '../../failover/lease/claimed.ts';
 import type { RenewalsGranted } from '../../failover/lease/renewals-granted.ts';
+import { serverReport } from '../../failover/role/server-report.ts';
 import { trackServers, trackWritability } from '../../failover/role/writability.ts';
 import type { Clock } from '../../host/clock/port.ts';
 import type { Machine } from '../../host/machine/port.ts';
@@ -78,7 +79,8 @@ const askedOf = ({ members, incarnation }: MemberList, { voters }: AgentState): 
 const withElection = (memory: Memory, facts: Facts, askedAt: number): Facts => {
   const { at, identity, published = {}, peers, roles, arbiter } = facts;
   const self = lastKnown(identity)?.value.instance;
-  const [service, own] = Object.entries(published).find(([, status]) => 'elects' in status) ?? [];
+  const [service, own] =
+    Object.entries(published).find(([, report]) => serverReport.decode(report).elects) ?? [];
   if (self === undefined || service === undefined || own === undefined) return facts;
   memory.election = trackElection(memory.election, {
     at,

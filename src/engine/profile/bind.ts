@@ -16,12 +16,12 @@ import type { Facts } from '../../model/facts.ts';
 import type { Footprint } from '../../model/footprint.ts';
 import type { LoadedTree } from '../../model/in-force.ts';
 import type { MetadataDecision } from '../../model/instance-metadata.ts';
-import type { JsonObject } from '../../model/json.ts';
 import type { Guarded, GuardedView } from '../../model/lease.ts';
 import { unitNameOf } from '../../model/program.ts';
 import type { PromotionDecision, PromotionRequest } from '../../model/promotion.ts';
 import type { Reading } from '../../model/reading.ts';
 import type { RebuildView } from '../../model/rebuild.ts';
+import type { Published } from '../../model/report.ts';
 import type { Repository } from '../../model/repository.ts';
 import type { SqlClient } from '../../model/sql-client.ts';
 import type { FindErrant, SwitchoverPlan, TakeoverAnswer } from '../../model/switchover.ts';
@@ -58,7 +58,7 @@ export interface BoundService {
   /** Computes the desired state as stages. */
   desired(facts: Facts): readonly DesiredStage[];
   /** Builds the service's status for peers. */
-  publish(facts: Facts): JsonObject;
+  publish(facts: Facts): Published;
   /** Runs the health checks. `seen`: what `observe` has just returned, if it is still current. */
   check(base: BaseFacts, ports: ServicePorts, ctx: CallContext, seen?: unknown): Promise<readonly Verdict[]>;
   /** Runs the cluster-wide checks; empty if the service has none. */

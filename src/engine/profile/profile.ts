@@ -17,11 +17,11 @@ import type { Facts } from '../../model/facts.ts';
 import type { Footprint } from '../../model/footprint.ts';
 import type { LoadedTree } from '../../model/in-force.ts';
 import type { MetadataDecision } from '../../model/instance-metadata.ts';
-import type { JsonObject } from '../../model/json.ts';
 import type { Guarded, GuardedView } from '../../model/lease.ts';
 import type { PromotionDecision, PromotionRequest } from '../../model/promotion.ts';
 import type { Reading } from '../../model/reading.ts';
 import type { RebuildView } from '../../model/rebuild.ts';
+import type { Published } from '../../model/report.ts';
 import type { Repository } from '../../model/repository.ts';
 import type { SampleHost } from '../../model/sample-host.ts';
 import type { SecretBundle, Text } from '../../model/secret.ts';
@@ -243,7 +243,7 @@ export interface Profile<Options, Observed> {
     observed: Observed,
   ) => readonly DesiredStage[];
   /** Builds the service's status for peers, without secrets. Pure. */
-  readonly publish: (input: ProfileInput<Options>, observed: Observed, facts: Facts) => JsonObject;
+  readonly publish: (input: ProfileInput<Options>, observed: Observed, facts: Facts) => Published;
   /**
    * Checks the service on this host. Also runs at the end of each cycle. `seen`: what the cycle's last pass has just observed,
    * if it did nothing. A check may evaluate that instead of reading it again.

@@ -18,15 +18,16 @@ import { holderTerms } from '../lease/terms.ts';
 import { firstTerms } from '../lossless/terms.ts';
 import { decideActivation } from '../role/activate.ts';
 import { refuseWithoutGtids, stateOf } from '../role/adopted.ts';
+import { freshServer, serverReport } from '../role/server-report.ts';
 import { type RoleDecision, type RoleInput, wait } from '../role/types.ts';
-import { isLeaving, isTerminated, peerOf, publishedBy, unacknowledged } from '../role/voters.ts';
+import { isLeaving, isTerminated, peerOf, unacknowledged } from '../role/voters.ts';
 import { settledNow } from './claimant.ts';
 import { majorityLost, remainingVoters, startOverRemedy, whyOff } from './remaining-voters.ts';
 
 /** The claimant's instance now runs on other data, so the server that claimed can never become writable. */
 const dataReplaced = (input: RoleInput, { holder }: ClaimEntry): boolean => {
   if (holder.instance === input.self.instance) return holder.server !== input.self.server;
-  const server = publishedBy(peerOf(input, holder.instance), input.service).server;
+  const server = freshServer(input, holder.instance).server;
   return server !== undefined && server !== holder.server;
 };
 
@@ -41,7 +42,7 @@ const absence = (input: RoleInput, voter: Voter): string | undefined => {
     return `${name}: belongs to ${status.cluster}/${status.incarnation}`;
   if (status.digest !== input.digest) return `${name}: sees another member list`;
   if (status.record !== 'read') return `${name}: has not read the role store yet`;
-  const { blank, server, awaitsData } = publishedBy(peer, input.service);
+  const { blank, server, awaitsData } = serverReport.fresh(status, input.service);
   if (awaitsData) return undefined;
   return blank === undefined || server === undefined ? `${name}: its server does not answer yet` : undefined;
 };
@@ -95,7 +96,7 @@ const reasonOf = ({ adopted, blank, restored }: RoleInput['local']): string => {
 const overlooksBackup = (input: RoleInput, others: readonly Voter[]): RoleDecision | undefined => {
   const { blank, unpreceded } = input.local;
   if (!blank || unpreceded) return undefined;
-  const waiting = others.filter((v) => publishedBy(peerOf(input, v.instance), input.service).awaitsData);
+  const waiting = others.filter((v) => freshServer(input, v.instance).awaitsData);
   if (waiting.length === 0) return undefined;
   return {
     kind: 'refuse',

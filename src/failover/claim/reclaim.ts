@@ -3,18 +3,20 @@
  * which does not claim while the primary lives (the claim rule). The primary resolves this by claiming a new epoch, because
  * replicas replicate from the holder of the highest one (the reactivation rule in docs/internals/protocol.md). Pure.
  */
+
 import type { ServerAddress } from '../../model/arbiter.ts';
 import type { ClaimEntry, RoleRecord, VotersEntry } from '../../model/roles.ts';
 import { isHere, nameAt } from '../role/address.ts';
 import { untilFreshView } from '../role/arbiter-objections.ts';
 import { currentRecovery, isRunning, successorOf } from '../role/evidence.ts';
+import { freshServer } from '../role/server-report.ts';
 import type { RoleDecision, RoleInput } from '../role/types.ts';
-import { isTerminatedAt, peerOf, provedByVoters, publishedBy } from '../role/voters.ts';
+import { isTerminatedAt, provedByVoters } from '../role/voters.ts';
 import { claimOf } from './claimant.ts';
 
 const publishedAt = (input: RoleInput, entry: VotersEntry, { host }: ServerAddress) => {
   const voter = entry.members.find(({ address }) => address === host);
-  return publishedBy(voter && peerOf(input, voter.instance), input.service);
+  return freshServer(input, voter?.instance);
 };
 
 /**

@@ -2,11 +2,13 @@
  * Claims without a recovery, when the highest epoch was never activated and its holder will not activate it. The voter with the
  * most transactions claims (the claim rule in docs/internals/protocol.md). Pure.
  */
+
 import { nameOfVoter, quorumOf } from '../../cluster/members/digest.ts';
 import { sameHolder } from '../../cluster/record/epochs.ts';
 import type { ClaimEntry, RoleRecord, Voter, VotersEntry } from '../../model/roles.ts';
+import { freshServer } from '../role/server-report.ts';
 import { type RoleDecision, type RoleInput, wait } from '../role/types.ts';
-import { isGone, isPassive, peerOf, publishedBy, recordStatusOf } from '../role/voters.ts';
+import { isGone, isPassive, recordStatusOf } from '../role/voters.ts';
 import { claimOf, lacking } from './claimant.ts';
 import { unproved } from './proved.ts';
 
@@ -17,7 +19,7 @@ const givenUp = (input: RoleInput, { epoch, holder }: ClaimEntry): string | unde
   const status = recordStatusOf(input, holder.instance);
   const reported = status?.holder !== undefined && sameHolder(status.holder, holder);
   if (reported && status.closedEpochs.includes(epoch)) return `${holder.instance} released it`;
-  const { server } = publishedBy(peerOf(input, holder.instance), input.service);
+  const { server } = freshServer(input, holder.instance);
   return server !== undefined && server !== holder.server
     ? `${holder.instance} has other data now`
     : undefined;
@@ -36,7 +38,7 @@ const candidates = (input: RoleInput, entry: VotersEntry): readonly Candidate[] 
       return [{ voter, executed: input.local.executed, received: 'applied' }];
     }
     if (recordStatusOf(input, voter.instance) === undefined) return [];
-    const { executed, received } = publishedBy(peerOf(input, voter.instance), input.service);
+    const { executed, received } = freshServer(input, voter.instance);
     return executed === undefined ? [] : [{ voter, executed, received }];
   });
 

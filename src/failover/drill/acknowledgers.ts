@@ -6,10 +6,11 @@
 import { activationOf } from '../../cluster/record/epochs.ts';
 import { newestVoters } from '../../cluster/voters/listed.ts';
 import type { PeerStatus } from '../../model/peer.ts';
+import { staleAfterMs } from '../../model/report.ts';
 import type { ClaimEntry, RoleRecord, Voter } from '../../model/roles.ts';
-import { durabilityIn } from '../lossless/report.ts';
 import { witnessesOf } from '../lossless/witnesses.ts';
-import { staleAfterMs, successorLagSeconds } from '../role/voters.ts';
+import { serverReport } from '../role/server-report.ts';
+import { successorLagSeconds } from '../role/voters.ts';
 import { publishedOf } from '../switchover/snapshot.ts';
 
 export interface Reports {
@@ -50,7 +51,7 @@ const isDown = (status: PeerStatus | undefined): boolean => status?.serving?.sil
 
 const reportOf = (reports: Reports, voter: Voter) => {
   const status = statusOf(reports, voter);
-  return isDown(status) ? undefined : durabilityIn(status?.services[reports.service]);
+  return isDown(status) ? undefined : serverReport.anyAge(status, reports.service).durability;
 };
 
 /** Whether the server has no data yet. A data directory that is being filled has no identity. */

@@ -1,7 +1,8 @@
 /** The view of a cluster whose Orchestrator could not replace the primary, so that the agents would elect. Pure. */
+
 import type { Block } from '../../model/drill.ts';
 import { known } from '../../model/reading.ts';
-import { publishedIn, serviceOf } from '../role/voters.ts';
+import { serverReport, serviceOf } from '../role/server-report.ts';
 import { switchoverSnapshotOf } from '../switchover/decide.ts';
 import {
   type SwitchoverInput,
@@ -16,9 +17,9 @@ type SnapshotOrRefusal = DrillSnapshot | Exclude<ReturnType<typeof switchoverSna
 
 /** Every voter's agent that answers must take part (the election rule in docs/internals/protocol.md). */
 const backsUp = (input: SwitchoverInput, service: string): boolean =>
-  publishedIn(input.own.services[service]).elects === 'backstop' &&
-  [...statusesOf(input).values()].every(({ services }) => {
-    const { server, elects } = publishedIn(services[service]);
+  serverReport.anyAge(input.own, service).elects === 'backstop' &&
+  [...statusesOf(input).values()].every((status) => {
+    const { server, elects } = serverReport.anyAge(status, service);
     return server === undefined || elects !== undefined;
   });
 

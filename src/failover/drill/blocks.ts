@@ -1,7 +1,7 @@
 /** Finds the current problems that would keep any successor from becoming writable. Pure. */
 
 import { nameOfVoter, quorumOf } from '../../cluster/members/digest.ts';
-import { isFields } from '../../lib/json.ts';
+import { raftReport } from '../../cluster/reports/raft.ts';
 import type { Block, DrillSettings } from '../../model/drill.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { Voter } from '../../model/roles.ts';
@@ -17,9 +17,9 @@ const withoutRaft = (
   answering: readonly Voter[],
 ): readonly Block[] => {
   const isOut = ({ instance }: Voter): boolean =>
-    Object.values(statuses.get(instance)?.services ?? {}).some(
-      ({ raft }) => isFields(raft) && raft['quorum'] !== true,
-    );
+    raftReport
+      .ofEach(statuses.get(instance)?.services)
+      .some(({ raft }) => raft !== undefined && raft.quorum !== true);
   const [out, needed] = [answering.filter(isOut), quorumOf(list.members.length)];
   if (out.length === 0 || answering.length - out.length >= needed) return [];
   const names = out.map(nameOfVoter).join(', ');

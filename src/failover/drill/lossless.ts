@@ -1,8 +1,10 @@
 /** What a lossless epoch adds to a drill: a successor needs witnesses, and a primary needs replicas that acknowledge. Pure. */
+
 import { nameOfVoter } from '../../cluster/members/digest.ts';
 import type { Block } from '../../model/drill.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { Voter } from '../../model/roles.ts';
+import { serverReport } from '../role/server-report.ts';
 import { publishedOf, type SwitchoverSnapshot } from '../switchover/snapshot.ts';
 import { type Acknowledger, acknowledgersOf, countWitnesses, type Reports } from './acknowledgers.ts';
 
@@ -37,7 +39,7 @@ const unapplied = (reports: Reports): Pick<Unproved, 'doubt'> => {
   const { statuses, service, top } = reports;
   const broken = acknowledgersOf(reports).replicas.filter(
     ({ voter, acknowledges }) =>
-      acknowledges && statuses.get(voter.instance)?.services[service]?.['halted'] === 'broken',
+      acknowledges && serverReport.anyAge(statuses.get(voter.instance), service).halted === 'broken',
   );
   if (broken.length < (top.lossless?.acks ?? 1)) return {};
   const because = `${namesOf(broken)} cannot apply the commits that it acknowledges, and no replica is promoted without them`;

@@ -6,15 +6,16 @@ import type { ArbiterView } from '../../model/arbiter.ts';
 import type { Block, DrillSettings } from '../../model/drill.ts';
 import type { SwitchoverOrder } from '../../model/election.ts';
 import type { Facts } from '../../model/facts.ts';
-import type { JsonObject } from '../../model/json.ts';
 import type { PeerAnswer, PeerStatus } from '../../model/peer.ts';
 import { known, lastKnown, unknown } from '../../model/reading.ts';
+import type { ReportPatch } from '../../model/report.ts';
 import type { RoleRecord, VotersEntry } from '../../model/roles.ts';
 import type { Instant } from '../../model/time.ts';
 import { type Claimed, trackClaimed } from '../lease/claimed.ts';
 import { unionOf } from '../lossless/testimony.ts';
+import type { ServerReport } from '../role/server-report.ts';
+import { serverReport } from '../role/server-report.ts';
 import type { ActivationNote, RoleDecision, RoleInput } from '../role/types.ts';
-import type { publishedIn } from '../role/voters.ts';
 import { publishedOf, type SwitchoverSnapshot } from '../switchover/snapshot.ts';
 
 /** The view of the cluster from which a drill is decided. */
@@ -30,26 +31,26 @@ export interface Backstop {
   readonly arbiter?: SwitchoverSnapshot;
 }
 
-type PublishedServer = ReturnType<typeof publishedIn>;
+type ServerPatch = ReportPatch<typeof serverReport>;
 
 /** The successor rule's input for a simulated server. An agent of an older release has no report, and takes no part in the rule. */
 const durabilityOf = (
-  { durability: report }: PublishedServer,
+  { durability: report }: ServerReport,
   { closedEpochs }: PeerStatus,
 ): Pick<RoleInput, 'durability'> =>
   report === undefined ? {} : { durability: { option: report.wanted, report, released: closedEpochs } };
 
 /** The server once it has applied its relay log. */
-const applied = ({ executed, durability }: PublishedServer): JsonObject => ({
+const applied = ({ executed, durability }: ServerReport): ServerPatch => ({
   executed: unionOf(executed, durability?.received?.gtids),
 });
 
 /** The change to what the server's agent publishes. `reportOf`: what another agent publishes. Undefined for other decisions. */
 const durableEffect = (
-  reported: PublishedServer,
+  reported: ServerReport,
   decision: RoleDecision,
-  reportOf: (instance: string) => PublishedServer,
-): JsonObject | undefined => {
+  reportOf: (instance: string) => ServerReport,
+): ServerPatch | undefined => {
   const { durability: report } = reported;
   if (report === undefined) return undefined;
   switch (decision.kind) {
@@ -182,12 +183,12 @@ export const inputOf = (world: DrillWorld, id: string): RoleInput | undefined =>
   };
 };
 
-export const withServer = (world: DrillWorld, id: string, patch: JsonObject): DrillWorld => {
+export const withServer = (world: DrillWorld, id: string, patch: ServerPatch): DrillWorld => {
   const status = world.statuses.get(id);
   if (status === undefined) return world;
   const services = {
     ...status.services,
-    [world.service]: { ...status.services[world.service], ...patch },
+    [world.service]: { ...status.services[world.service], ...serverReport.write(patch) },
   };
   return { ...world, statuses: new Map(world.statuses).set(id, { ...status, services }) };
 };

@@ -1,17 +1,17 @@
 /** Ranks the voters that could succeed a lost primary (the election rule in docs/internals/protocol.md). Pure. */
+
 import type { ClaimEntry } from '../../model/roles.ts';
 import { unionOf } from '../lossless/testimony.ts';
 import { receivedIn, type VoterReport, type VoterReports } from '../lossless/voter-reports.ts';
+import { freshServer } from '../role/server-report.ts';
 import type { RoleInput } from '../role/types.ts';
-import { isGone, isLeaving, isPassive, isUnequipped, peerOf, publishedBy } from '../role/voters.ts';
+import { isGone, isLeaving, isPassive, isUnequipped, peerOf } from '../role/voters.ts';
 
 const isPaused = (input: RoleInput, instance: string): boolean =>
   instance === input.self.instance ? input.paused === true : peerOf(input, instance)?.status?.paused === true;
 
 const isBlank = (input: RoleInput, instance: string): boolean =>
-  instance === input.self.instance
-    ? input.local.blank
-    : publishedBy(peerOf(input, instance), input.service).blank !== false;
+  instance === input.self.instance ? input.local.blank : freshServer(input, instance).blank !== false;
 
 /** Whether an operator has excluded the server from promotion in the arbiter. */
 const isBarred = ({ arbiter }: RoleInput, address: string): boolean =>

@@ -2,16 +2,18 @@
  * Decides whether the agents move the primary now: because a majority considers it lost, or an operator has requested it (the
  * election rule in docs/internals/protocol.md). Pure.
  */
+
 import { quorumOf } from '../../cluster/members/digest.ts';
 import { clusterStatuses, highestClaim, lastActivated } from '../../cluster/record/epochs.ts';
 import { newestVoters } from '../../cluster/voters/listed.ts';
 import type { SwitchoverOrder } from '../../model/election.ts';
 import type { PeerStatus } from '../../model/peer.ts';
+import { staleAfterMs } from '../../model/report.ts';
 import type { RoleRecord, Voter } from '../../model/roles.ts';
 import { abstainersOf, type VoterReports, voterReportsIn } from '../lossless/voter-reports.ts';
 import { witnessesOf } from '../lossless/witnesses.ts';
+import { serverReport } from '../role/server-report.ts';
 import type { RoleInput } from '../role/types.ts';
-import { publishedIn, staleAfterMs } from '../role/voters.ts';
 import { candidatesOf } from './candidates.ts';
 
 const othersOf = (input: RoleInput, record: RoleRecord): readonly PeerStatus[] =>
@@ -26,9 +28,9 @@ const othersOf = (input: RoleInput, record: RoleRecord): readonly PeerStatus[] =
  */
 export const allTakePart = (input: RoleInput, record: RoleRecord): boolean =>
   input.election !== undefined &&
-  othersOf(input, record).every(({ ballot, services }) => {
-    const { server, elects } = publishedIn(services[input.service]);
-    return ballot !== undefined || elects !== undefined || server === undefined;
+  othersOf(input, record).every((status) => {
+    const { server, elects } = serverReport.anyAge(status, input.service);
+    return status.ballot !== undefined || elects !== undefined || server === undefined;
   });
 
 /** The switchover that is ordered for this epoch, unless the primary or the successor has given it up. */
@@ -37,7 +39,7 @@ export const orderOf = (input: RoleInput, record: RoleRecord, epoch: number): Sw
   const peerStatuses = clusterStatuses(input.peers, input.cluster, input.incarnation);
   const declined = [
     input.local.declined,
-    ...othersOf(input, record).map(({ services }) => publishedIn(services[input.service]).declined),
+    ...othersOf(input, record).map((status) => serverReport.anyAge(status, input.service).declined),
   ];
   return [input.switchover, ...peerStatuses.map(({ switchover }) => switchover)]
     .filter((order) => order !== undefined)

@@ -9,12 +9,14 @@ import { newestVoters } from '../../cluster/voters/listed.ts';
 import type { ArbiterView } from '../../model/arbiter.ts';
 import type { Ballot, Election, Outage, OutageCause } from '../../model/election.ts';
 import type { Facts } from '../../model/facts.ts';
-import type { JsonObject } from '../../model/json.ts';
 import type { PeerAnswer } from '../../model/peer.ts';
 import { lastKnown, type Reading } from '../../model/reading.ts';
+import { staleAfterMs } from '../../model/report.ts';
 import type { ClaimEntry, RoleRecord } from '../../model/roles.ts';
 import type { Instant } from '../../model/time.ts';
-import { peerOf, publishedIn, staleAfterMs } from '../role/voters.ts';
+import type { ServerReport } from '../role/server-report.ts';
+import { serverReport } from '../role/server-report.ts';
+import { peerOf } from '../role/voters.ts';
 
 export interface ElectionInput {
   readonly at: Instant;
@@ -22,7 +24,7 @@ export interface ElectionInput {
   readonly self: string;
   /** The service that has a primary, and what it reports here. */
   readonly service: string;
-  readonly own: JsonObject;
+  readonly own: object;
   readonly peers: readonly PeerAnswer[];
   readonly roles: Reading<RoleRecord>;
   readonly arbiter?: Reading<ArbiterView> | undefined;
@@ -55,13 +57,13 @@ interface Seen {
   readonly isOwn: boolean;
   readonly address: string | undefined;
   /** The report about the holder's server. Undefined if its agent is unreachable or stale. */
-  readonly report: ReturnType<typeof publishedIn> | undefined;
-  readonly own: ReturnType<typeof publishedIn>;
+  readonly report: ServerReport | undefined;
+  readonly own: ServerReport;
 }
 
 const seenOf = (input: ElectionInput, record: RoleRecord, top: ClaimEntry): Seen => {
   const { instance } = top.holder;
-  const [isOwn, own] = [instance === input.self, publishedIn(input.own)];
+  const [isOwn, own] = [instance === input.self, serverReport.decode(input.own)];
   const status = peerOf(input, instance)?.status;
   return {
     input,
@@ -69,7 +71,7 @@ const seenOf = (input: ElectionInput, record: RoleRecord, top: ClaimEntry): Seen
     isOpened: activationOf(record, top.epoch) !== undefined,
     isOwn,
     address: newestVoters(record)?.members.find((voter) => voter.instance === instance)?.address,
-    report: isOwn ? own : status && publishedIn(status.services[input.service]),
+    report: isOwn ? own : status && serverReport.fresh(status, input.service),
     own,
   };
 };
@@ -144,10 +146,12 @@ const awaitsArbiter = (before: Election | undefined, { arbiter, peers }: Electio
 
 /** A replica has drained for this epoch, so its failover had begun before the agents started, and no order forbade it. */
 const isUnderWay = ({ own, peers, service }: ElectionInput, { epoch }: ClaimEntry): boolean =>
-  [own, ...peers.map(({ status }) => status?.services[service])].some((report) => {
-    const received = publishedIn(report).durability?.received;
-    return received?.epoch === epoch && received.final;
-  });
+  [serverReport.decode(own), ...peers.map(({ status }) => serverReport.anyAge(status, service))].some(
+    ({ durability }) => {
+      const received = durability?.received;
+      return received?.epoch === epoch && received.final;
+    },
+  );
 
 export interface Tracked {
   readonly election: Election;
@@ -157,7 +161,7 @@ export interface Tracked {
 
 /** Updates the election's state from one pass. Undefined where the agents do not elect, and until the cluster has had a primary. */
 export const trackElection = (tracked: Tracked | undefined, snapshot: ElectionInput): Tracked | undefined => {
-  const { elects } = publishedIn(snapshot.own);
+  const { elects } = serverReport.decode(snapshot.own);
   const record = lastKnown(snapshot.roles)?.value;
   const [top, opened] = record === undefined ? [] : [highestClaim(record), lastActivated(record)];
   if (elects === undefined || record === undefined || top === undefined || opened === undefined)

@@ -7,10 +7,10 @@
 
 import { Wakeups } from '../../host/clock/wakeups.ts';
 import type { LeaseFile } from '../../host/lease/port.ts';
-import type { Guarded, GuardedView, LeaseView } from '../../model/lease.ts';
+import type { Guarded, GuardedView, LeaseTerms, LeaseView } from '../../model/lease.ts';
 import type { Serving } from '../../model/verdict.ts';
 import type { RenewalResult } from '../lease/decide.ts';
-import { type LeaseTerms, leaseEnd } from '../lease/terms.ts';
+import { leaseEnd } from '../lease/terms.ts';
 import { Fencer, type FencerDeps } from './fencer.ts';
 import { HeldLease, isSameActivation, type Lease } from './held-lease.ts';
 import type { WritableWatch } from './writable-watch.ts';
@@ -102,14 +102,21 @@ export class Guard {
     return { primary: false, replica: false, because: `it has no lease: ${this.view.because}` };
   }
 
-  /** Runs until the signal, which comes after the loop's end. So the server stays guarded while the agent is stopping. */
-  async run(signal: AbortSignal): Promise<void> {
+  /** Takes over the lease of the agent before, and returns the guard's loops. All of them must run, each until its signal. */
+  begin() {
+    const { probe, watch, present } = this.#deps;
     this.#target = this.#lease.inherit();
-    const probing = this.#deps.probe.run(signal, () =>
-      seenWritable(this.#held(), this.#deps.present()?.guarded),
-    );
-    const { watch } = this.#deps;
-    await Promise.all([this.#keepChecking(signal), this.#keepRenewing(signal), probing, watch.run(signal)]);
+    return {
+      writeProbe: (signal: AbortSignal) =>
+        probe.run(signal, () => seenWritable(this.#held(), present()?.guarded)),
+      leaseChecks: (signal: AbortSignal) => this.#keepChecking(signal),
+      renewals: (signal: AbortSignal) => this.#keepRenewing(signal),
+      writableWatch: (signal: AbortSignal) => watch.run(signal),
+    };
+  }
+
+  /** Resolves when a fencing that is under way has ended. */
+  async end(): Promise<void> {
     await this.#fencer.running;
   }
 

@@ -6,10 +6,10 @@
 
 import type { Clock } from '../../host/clock/port.ts';
 import type { LeaseFile } from '../../host/lease/port.ts';
-import type { Guarded, LeaseRecord } from '../../model/lease.ts';
+import type { Guarded, LeaseRecord, LeaseTerms } from '../../model/lease.ts';
 import type { AgentState } from '../../model/state.ts';
 import type { RenewalResult } from '../lease/decide.ts';
-import { type LeaseTerms, leaseEnd } from '../lease/terms.ts';
+import { leaseEnd } from '../lease/terms.ts';
 
 /** Not `hostkeel-renew`: that is the unit of a described service named `renew`. */
 export const renewingUnit = 'hostkeel.renew.service';

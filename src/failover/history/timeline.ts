@@ -33,10 +33,10 @@ const hookEntry = (event: ShownEvent): Entry => {
 };
 
 const fenceReasons: { readonly [how: string]: string } = {
-  none: 'nobody wrote before',
+  none: 'there was no previous primary',
   ack: "the previous primary's agent reports it fenced",
   gone: 'the previous primary is fenced: its instance is gone',
-  lease: 'the one before is closed: its lease is over',
+  lease: 'the previous primary is fenced: its lease has expired',
 };
 
 const nameOf = ({ holder, address }: EpochReport): string =>
@@ -54,7 +54,7 @@ const lostEntry = (events: readonly ShownEvent[], epoch: EpochReport): readonly 
   // Only `Dead…` counts. Earlier detections (unreachable, no replicas) may be transient.
   const seen = events.findLast((e) => e.phase === 'detection' && factsOf(e).failureType?.startsWith('Dead'));
   const at = seen?.at ?? startOf(epoch);
-  return [{ at, what: 'lost', detail: `Orchestrator sees the writer dead: ${epoch.reason}` }];
+  return [{ at, what: 'lost', detail: `Orchestrator sees the primary dead: ${epoch.reason}` }];
 };
 
 const effectEntry = ({ name, at, result, detail, by }: EpochReport['effects'][number]): Entry => {
@@ -70,7 +70,7 @@ const majority = 'acknowledged by a majority';
 const fenceEntry = ({ opened, effects }: EpochReport): readonly Entry[] => {
   const from = effects.find(({ name }) => name === majority);
   if (from === undefined || opened?.previousClosed !== 'lease') return [];
-  const detail = 'nothing proves that the one before is closed: the end of its lease is waited for';
+  const detail = 'the previous primary is not known to be fenced, so its lease must expire first';
   return [{ at: from.at, what: 'fence wait', detail }];
 };
 
@@ -111,8 +111,26 @@ export const timelineOf = (
 /** Shows tenths of a second, because that is how much failovers differ. */
 const showAfter = (ms: number): string => (ms < 60_000 ? `${(ms / 1000).toFixed(1)}s` : showDuration(ms));
 
-const line = ({ at, afterMs, what, detail }: TimelineEntry): string =>
-  `  ${new Date(at).toISOString()}  ${`+${showAfter(afterMs)}`.padStart(7)}  ${what}${detail === '' ? '' : `: ${detail}`}`;
+/** The stored names of these steps are values that programs read. */
+const wordsFor: { readonly [what: string]: string } = {
+  lost: 'primary lost',
+  acknowledged: 'claim acknowledged',
+  [majority]: 'claim acknowledged by a majority',
+  opened: 'activated',
+  open: 'writable',
+};
+
+const stepText = ({ what, detail }: TimelineEntry): string => {
+  const step =
+    wordsFor[what] ?? what.replace(/^acknowledge (.+)/, 'recovery $1 acknowledged in Orchestrator');
+  // Such a step is its own result.
+  if (what.startsWith('acknowledge') && /^done( \(.*\))?$/.test(detail))
+    return step + detail.slice('done'.length);
+  return detail === '' ? step : `${step}: ${detail}`;
+};
+
+const line = (entry: TimelineEntry): string =>
+  `  ${new Date(entry.at).toISOString()}  ${`+${showAfter(entry.afterMs)}`.padStart(7)}  ${stepText(entry)}`;
 
 /** What the newest epoch waits for, if it is not active. */
 const missing = (epoch: EpochReport | undefined, known: EpochsReport | undefined): readonly string[] => {

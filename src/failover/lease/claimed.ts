@@ -3,6 +3,7 @@
  * docs/internals/protocol.md). It is never earlier than that majority's last acknowledgement. It is kept while the epoch is the
  * highest known, because acknowledgements are on disk and still hold if a voter stops answering. In memory only, and pure.
  */
+
 import { quorumOf } from '../../cluster/members/digest.ts';
 import {
   type Acknowledger,
@@ -12,10 +13,10 @@ import {
   highestKnown,
 } from '../../cluster/record/epochs.ts';
 import { newestVoters } from '../../cluster/voters/listed.ts';
+import { defaultTerms } from '../../model/lease.ts';
 import type { PeerAnswer, PeerStatus } from '../../model/peer.ts';
 import type { RoleRecord, Voter } from '../../model/roles.ts';
 import type { Instant } from '../../model/time.ts';
-import { defaultTerms } from './terms.ts';
 
 export interface Claimed {
   readonly epoch: number;

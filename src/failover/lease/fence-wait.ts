@@ -10,8 +10,9 @@ import type { ActivationEntry, ClaimEntry, RoleRecord } from '../../model/roles.
 import { chainedTo, unleased } from '../election/takeovers.ts';
 import { addressOf, nameAt } from '../role/address.ts';
 import { successorOf, unsettled } from '../role/evidence.ts';
+import { freshServer } from '../role/server-report.ts';
 import { type RoleInput, takeoverGraceMs } from '../role/types.ts';
-import { isOff, isTerminatedAt, peerOf, publishedBy, recordStatusOf } from '../role/voters.ts';
+import { isOff, isTerminatedAt, recordStatusOf } from '../role/voters.ts';
 import { fenceEnd, formerTerms, termsOf } from './terms.ts';
 
 export interface FenceWait {
@@ -31,7 +32,7 @@ const isReplaced = (input: RoleInput, { epoch, holder }: ClaimEntry): boolean =>
   if (input.unproved === true) return false;
   if (holder.instance === input.self.instance) return !input.local.open;
   const status = recordStatusOf(input, holder.instance);
-  const { server, readOnly } = publishedBy(peerOf(input, holder.instance), input.service);
+  const { server, readOnly } = freshServer(input, holder.instance);
   const isOther = server !== undefined && server !== holder.server;
   return isOther && readOnly === true && status?.closedEpochs.includes(epoch) === true;
 };
@@ -109,7 +110,7 @@ const writableWithoutEpoch = (input: RoleInput, top: ClaimEntry, claimed: number
     .filter((address) => {
       const instance = voters.find((voter) => voter.address === address)?.instance;
       if (instance === undefined) return !isTerminatedAt(input, address);
-      const closed = publishedBy(peerOf(input, instance), input.service).readOnly === true;
+      const closed = freshServer(input, instance).readOnly === true;
       const acknowledged = recordStatusOf(input, instance)?.acknowledged === top.epoch;
       const isProved = closed && acknowledged && !chained.includes(address);
       return !isProved && !isOff(input, instance, claimed);

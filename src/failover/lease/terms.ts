@@ -2,34 +2,11 @@
  * The timing of the lease and the fence wait, in ms (the lease rule in docs/internals/protocol.md). All instants are from one host's
  * monotonic clock; instants of different hosts are never compared. Pure.
  */
+
 import type { RolesConfig } from '../../model/config.ts';
+import type { LeaseTerms } from '../../model/lease.ts';
+import { defaultTerms } from '../../model/lease.ts';
 import type { ClaimEntry, HolderTerms } from '../../model/roles.ts';
-
-export interface LeaseTerms extends HolderTerms {
-  /** P: how often the primary asks for a renewal. */
-  readonly pollMs: number;
-  /** D: the timeout of a request for a renewal. */
-  readonly deadlineMs: number;
-  /** G: worst pause of the event loop. */
-  readonly pauseMs: number;
-  /** M: the safety margin that the successor adds. */
-  readonly marginMs: number;
-  /** ρ: the fraction by which two hosts' monotonic clocks may drift apart. The kernel's limit is 500 ppm for each. */
-  readonly drift: number;
-}
-
-/** L, W, F and C must never grow from one version to the next. An epoch's entry records them, and outlives an upgrade. */
-export const defaultTerms: LeaseTerms = {
-  pollMs: 500,
-  deadlineMs: 700,
-  pauseMs: 500,
-  leaseMs: 3_000,
-  noticeMs: 1_500,
-  closeMs: 2_000,
-  staleMs: 0,
-  marginMs: 500,
-  drift: 0.001,
-};
 
 /** The terms that a claimant records in its entry. */
 export const holderTerms = (): HolderTerms => {

@@ -2,8 +2,8 @@
 
 import { highestClaim, lastActivated } from '../../cluster/record/epochs.ts';
 import type { ClaimEntry, RoleRecord, VotersEntry } from '../../model/roles.ts';
+import { freshServer } from '../role/server-report.ts';
 import type { RoleDecision, RoleInput } from '../role/types.ts';
-import { peerOf, publishedBy } from '../role/voters.ts';
 import { leastVoters, wantedDurability } from './origin.ts';
 
 type Terms = ClaimEntry['lossless'];
@@ -17,7 +17,7 @@ const acks = 1;
 const othersOf = (input: RoleInput, { members }: VotersEntry) =>
   members
     .filter(({ instance }) => instance !== input.self.instance)
-    .map(({ instance }) => publishedBy(peerOf(input, instance), input.service));
+    .map(({ instance }) => freshServer(input, instance));
 
 export const wantsLossless = ({ durability, fencing }: RoleInput, record: RoleRecord): boolean =>
   wantedDurability({ option: durability?.option, fencing }, record) === 'lossless' &&

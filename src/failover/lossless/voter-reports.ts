@@ -2,10 +2,11 @@
  * Reads the old primary's and the replicas' reports while the primary moves (the successor rule in docs/internals/protocol.md).
  * Pure.
  */
+
 import { newestVoters } from '../../cluster/voters/listed.ts';
 import type { ClaimEntry, RoleRecord, Voter } from '../../model/roles.ts';
+import { freshServer } from '../role/server-report.ts';
 import type { Gtids, RoleInput } from '../role/types.ts';
-import { peerOf, publishedBy } from '../role/voters.ts';
 import type { DurabilityReport } from './report.ts';
 import { unionOf } from './testimony.ts';
 
@@ -43,9 +44,7 @@ export const voterReportsOf = (
 ): VoterReports => {
   const all = (newestVoters(record)?.members ?? []).map(
     (voter): VoterReport =>
-      voter.instance === own.voter.instance
-        ? own
-        : { ...publishedBy(peerOf(input, voter.instance), input.service), voter },
+      voter.instance === own.voter.instance ? own : { ...freshServer(input, voter.instance), voter },
   );
   const primary = all.find(
     ({ voter, server }) => voter.instance === holder.instance && server === holder.server,

@@ -1,32 +1,45 @@
 /** Whose turn it is to make a cluster's next backup. Only the primary decides, and publishes it as `backupBy`. Pure. */
 
-import { datedIn } from '../../cluster/backup-peers.ts';
-import { isFields } from '../../lib/json.ts';
+import type { BackupsReport } from '../../cluster/reports/backups.ts';
+import { backupsReport } from '../../cluster/reports/backups.ts';
 import type { Facts } from '../../model/facts.ts';
-import type { JsonObject } from '../../model/json.ts';
+import type { PeerAnswer } from '../../model/peer.ts';
 import { lastKnown } from '../../model/reading.ts';
-import { publishedIn } from '../role/voters.ts';
+import type { Published } from '../../model/report.ts';
+import type { ServerReport } from '../role/server-report.ts';
+import { serverReport } from '../role/server-report.ts';
 
 /** `because`: why no replica can, so that the primary does it. */
 export type Turn = { readonly replica: string } | { readonly because: string };
 
 const mostLagSeconds = 3_600;
 
-const obstacleOf = (fields: JsonObject, newestAt: number): string | undefined => {
-  const { streams, passive, replicatesFrom, lagSeconds = 0 } = publishedIn(fields);
-  const { backsUp, halted, failedBackup: failed } = fields;
+type BackupPeer = ServerReport & BackupsReport;
+/** By instance. */
+export type BackupPeers = ReadonlyMap<string, BackupPeer>;
+
+export const backupPeersOf = (peers: readonly PeerAnswer[], service: string): BackupPeers =>
+  new Map(
+    peers.map(({ instance, status }) => [
+      instance,
+      { ...serverReport.anyAge(status, service), ...backupsReport.anyAge(status, service) },
+    ]),
+  );
+
+const obstacleOf = (peer: BackupPeer, newestAt: number): string | undefined => {
+  const { streams, passive, halted, replicatesFrom, lagSeconds = 0, backsUp, failedBackup } = peer;
   if (!streams || (passive ?? halted) !== undefined) return 'does not replicate';
   if (lagSeconds > mostLagSeconds) return `is ${lagSeconds} s behind the primary`;
-  if (backsUp !== true) return 'is not set up for backups';
-  if (!isFields(failed)) return undefined;
-  const { at, because, source = replicatesFrom } = failed;
-  return Number(at) > newestAt && source === replicatesFrom ? `has failed: ${because}` : undefined;
+  if (!backsUp) return 'is not set up for backups';
+  if (failedBackup === undefined) return undefined;
+  const { at, because, source = replicatesFrom } = failedBackup;
+  return at > newestAt && source === replicatesFrom ? `has failed: ${because}` : undefined;
 };
 
 /** Each replica has one attempt at a backup with each primary. `newestAt`: when the newest one ended. */
-export const turnAmong = (peers: ReadonlyMap<string, JsonObject>, newestAt: number): Turn => {
+export const turnAmong = (peers: BackupPeers, newestAt: number): Turn => {
   const all = [...peers]
-    .map(([id, fields]) => ({ id, obstacle: obstacleOf(fields, newestAt) }))
+    .map(([id, peer]) => ({ id, obstacle: obstacleOf(peer, newestAt) }))
     .toSorted((a, b) => (a.id < b.id ? -1 : 1));
   const fit = all.find(({ obstacle }) => obstacle === undefined);
   if (fit !== undefined) return { replica: fit.id };
@@ -37,18 +50,19 @@ export const turnAmong = (peers: ReadonlyMap<string, JsonObject>, newestAt: numb
 export const publishTurn = (
   service: string,
   facts: Pick<Facts, 'peers' | 'identity'>,
-  own: JsonObject,
-): JsonObject => {
-  const peers = new Map(
-    facts.peers.map(({ instance, status }) => [instance, status?.services[service] ?? {}]),
-  );
+  own: Published,
+): Published => {
+  const peers = backupPeersOf(facts.peers, service);
   const others = [...peers.values()];
   // A backup needs its WAL archived, and that waits for a replica.
-  if (own['readOnly'] !== false || (others.length > 0 && !others.some(({ streams }) => streams === true)))
+  if (
+    serverReport.decode(own).readOnly !== false ||
+    (others.length > 0 && !others.some(({ streams }) => streams))
+  )
     return {};
-  const turn = turnAmong(
-    peers,
-    Math.max(...[own, ...others].map((one) => datedIn(one, 'newestBackup')?.at ?? 0)),
-  );
-  return { backupBy: 'replica' in turn ? turn.replica : (lastKnown(facts.identity)?.value.instance ?? null) };
+  const ends = [backupsReport.decode(own), ...others].map(({ newestBackup }) => newestBackup?.at ?? 0);
+  const turn = turnAmong(peers, Math.max(...ends));
+  return backupsReport.write({
+    backupBy: 'replica' in turn ? turn.replica : (lastKnown(facts.identity)?.value.instance ?? null),
+  });
 };

@@ -5,26 +5,21 @@
  */
 
 import { acknowledgedBy, activationOf, clusterStatuses, highestClaim } from '../../cluster/record/epochs.ts';
+import { raftReport } from '../../cluster/reports/raft.ts';
 import { planMembershipChange } from '../../cluster/voters/change.ts';
 import type { MembershipChange } from '../../cluster/voters/change-view.ts';
 import { pendingVoterList } from '../../cluster/voters/in-effect.ts';
 import { newestVoters } from '../../cluster/voters/listed.ts';
-import { isFields } from '../../lib/json.ts';
 import type { MemberList } from '../../model/membership.ts';
 import type { PeerStatus } from '../../model/peer.ts';
 import { type Known, known } from '../../model/reading.ts';
+import { staleAfterMs } from '../../model/report.ts';
 import type { ClaimEntry, RoleRecord, Voter, VotersEntry } from '../../model/roles.ts';
 import type { Instant } from '../../model/time.ts';
 import { compareRanks } from '../election/candidates.ts';
 import { doubtOf, type RecordInput } from '../role/acknowledge.ts';
-import {
-  lagOf,
-  publishedIn,
-  serverIn,
-  serviceOf,
-  staleAfterMs,
-  successorLagSeconds,
-} from '../role/voters.ts';
+import { lagOf, serverIn } from '../role/server-report.ts';
+import { successorLagSeconds } from '../role/voters.ts';
 import { replacementOf } from './replacement.ts';
 
 export interface MembersInput
@@ -54,10 +49,8 @@ const freshStatuses = ({ peers, cluster, incarnation }: MembersInput): readonly 
   clusterStatuses(peers, cluster, incarnation).filter(({ ageMs = 0 }) => ageMs <= staleAfterMs);
 
 /** Whether that host's agent sees its Orchestrator, if the cluster has any. */
-const runsRaft = ({ raft }: MembersInput, { services }: PeerStatus): boolean => {
-  const reported = raft && services[raft.service]?.['raft'];
-  return raft === undefined || (isFields(reported) && reported['known'] === true);
-};
+const runsRaft = ({ raft }: MembersInput, status: PeerStatus): boolean =>
+  raft === undefined || raftReport.anyAge(status, raft.service).raft?.known === true;
 
 /**
  * Whether a host is ready to be a voter. It is in service, or a launch hook holds it until it has a vote. Its agent has
@@ -66,7 +59,7 @@ const runsRaft = ({ raft }: MembersInput, { services }: PeerStatus): boolean => 
 const isSettled = ({ members, writer }: MembersInput, top: ClaimEntry, status: PeerStatus): boolean => {
   const { instance, paused, record, acknowledged } = status;
   const member = members.value.members.find((m) => m.id === instance);
-  const reported = publishedIn(status.services[serviceOf(status) ?? '']);
+  const reported = serverIn(status.services);
   return (
     (member?.lifecycle === 'active' || member?.launching === true) &&
     paused !== true &&

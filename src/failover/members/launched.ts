@@ -7,14 +7,16 @@ import type { HookCondition } from '../../cluster/lifecycle/hook-wait.ts';
 import { nameOfVoter } from '../../cluster/members/digest.ts';
 import { expectedMembers } from '../../cluster/members/expected.ts';
 import { activationOf, highestClaim } from '../../cluster/record/epochs.ts';
+import { raftReport } from '../../cluster/reports/raft.ts';
 import { addressOf, newestVoters } from '../../cluster/voters/listed.ts';
-import { isFields } from '../../lib/json.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { PeerStatus } from '../../model/peer.ts';
+import { peerStatus } from '../../model/peer.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { ClaimEntry, VotersEntry } from '../../model/roles.ts';
-import { publishedIn, serviceOf, successorLagSeconds } from '../role/voters.ts';
+import { serverIn } from '../role/server-report.ts';
+import { successorLagSeconds } from '../role/voters.ts';
 
 type Seen = Pick<Facts, 'members' | 'roles' | 'peers'>;
 
@@ -23,7 +25,7 @@ const followsUntil = "this host's server replicates from the primary";
 /** Why this host's server is not ready yet. It must be the primary, or replicate from it. */
 const behind = (facts: Seen, top: ClaimEntry, own: PeerStatus): string | undefined => {
   const { instance } = own;
-  const reported = publishedIn(own.services[serviceOf(own) ?? '']);
+  const reported = serverIn(own.services);
   if (own.record !== 'read' || own.acknowledged !== top.epoch)
     return `epoch ${top.epoch} is not acknowledged here`;
   if (top.holder.instance === instance)
@@ -40,11 +42,11 @@ const behind = (facts: Seen, top: ClaimEntry, own: PeerStatus): string | undefin
 
 /** Whether the voters' agents give a vote to a launching host. Older versions require the host to be in service. */
 const admitsLaunching = (facts: Seen, { members }: VotersEntry): boolean =>
-  members.every(({ instance }) => {
-    const services = facts.peers.find((p) => p.instance === instance)?.status?.services ?? {};
-    const rafts = Object.values(services).filter((reported) => isFields(reported['raft']));
-    return rafts.every((reported) => reported['admitsLaunching'] === true);
-  });
+  members.every(({ instance }) =>
+    raftReport
+      .ofEach(peerStatus(facts, instance)?.services)
+      .every((report) => report.raft === undefined || report.admitsLaunching),
+  );
 
 /** Whether the list of voters has a free place, now or once the leaving and gone voters are removed. */
 const isPlaceFree = (facts: Seen, list: VotersEntry, expected: ClusterConfig['expected']): boolean => {

@@ -9,6 +9,7 @@ import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { Voter } from '../../model/roles.ts';
 import { pauseInForce } from '../../model/state.ts';
+import { serverReport } from '../role/server-report.ts';
 
 /** The group's desired size is 0, so no host will need the data. */
 const isGivenUp = ({ members }: Pick<Facts, 'members'>): boolean => lastKnown(members)?.value.desired === 0;
@@ -24,8 +25,8 @@ const smallerGroup = ({ members }: Pick<Facts, 'members'>, voters: readonly Vote
 };
 
 /** This host's server has transactions, or data that was adopted or restored from a backup. */
-const hasData = ({ published = {} }: Pick<Facts, 'published'>): boolean =>
-  Object.values(published).some(({ blank, adopted }) => blank === false || adopted === true);
+const hasData = ({ published }: Pick<Facts, 'published'>): boolean =>
+  serverReport.ofEach(published).some(({ blank, adopted }) => blank === false || adopted);
 
 /** No vote is removed before there is a primary. A host without data is not needed for the first one, so it may go. */
 const beforeFirst = (

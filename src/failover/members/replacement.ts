@@ -2,9 +2,11 @@
  * Finds the host that the group has launched in the place of a leaving primary. It is the only one known to outlast an instance
  * refresh, so it gets a vote and then the writes (docs/internals/protocol.md, members and voters). Pure.
  */
+
 import type { MemberList } from '../../model/membership.ts';
 import type { PeerStatus } from '../../model/peer.ts';
-import { lagOf, serverIn, successorLagSeconds } from '../role/voters.ts';
+import { lagOf, serverIn } from '../role/server-report.ts';
+import { successorLagSeconds } from '../role/voters.ts';
 
 /**
  * The newest host, if it is in service and has caught up. Undefined where a load balancer sends clients straight to the servers:

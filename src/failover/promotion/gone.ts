@@ -8,8 +8,9 @@ import type { ClaimEntry, RoleRecord, VotersEntry } from '../../model/roles.ts';
 import type { Objection } from '../../model/switchover.ts';
 import { mayBeWritable } from '../lease/fence-wait.ts';
 import { addressOf, nameAt } from '../role/address.ts';
+import { freshServer, serverReport } from '../role/server-report.ts';
 import type { RoleInput } from '../role/types.ts';
-import { isGivenUp, isOff, isTerminated, peerOf, publishedBy } from '../role/voters.ts';
+import { isGivenUp, isOff, isTerminated, peerOf } from '../role/voters.ts';
 
 const quoted = (word: string): string =>
   /^[\w.:/=-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
@@ -49,7 +50,7 @@ export const rivalsOf = ({ input, record, top }: PromotionSnapshot): readonly Cl
 /** The holder's instance now has other data, and its only server is read-only. */
 const isReplaced = (input: RoleInput, { holder }: ClaimEntry): boolean => {
   if (holder.instance === input.self.instance) return !input.local.open;
-  const { server, readOnly } = publishedBy(peerOf(input, holder.instance), input.service);
+  const { server, readOnly } = freshServer(input, holder.instance);
   return server !== undefined && server !== holder.server && readOnly === true;
 };
 
@@ -86,7 +87,7 @@ const answering = (input: RoleInput, rival: ClaimEntry, name: string): Objection
   const how = input.unproved === true ? '' : `: ${howToStop(input, rival.holder.instance)}`;
   const remedy = `if it is healthy, use agent switchover; otherwise stop that host first${how}`;
   if (peer?.status !== undefined && !isReplaced(input, rival)) {
-    const open = publishedBy(peer, input.service).readOnly === false;
+    const open = serverReport.fresh(peer.status, input.service).readOnly === false;
     return {
       because: `${name} is not gone: its agent answers${open ? ', and its server is writable' : ''}`,
       remedy,

@@ -8,7 +8,8 @@ import type { Voter } from '../../model/roles.ts';
 import type { Objection } from '../../model/switchover.ts';
 import { isHere, nameAt } from '../role/address.ts';
 import { currentRecovery, isRunning, successorOf } from '../role/evidence.ts';
-import { epochsUnder, isGivenUp, isGone, peerOf, publishedBy } from '../role/voters.ts';
+import { freshServer } from '../role/server-report.ts';
+import { epochsUnder, isGivenUp, isGone } from '../role/voters.ts';
 import { inRelayLogs, lackedText, unprovable } from './acknowledged.ts';
 import type { PromotionSnapshot } from './gone.ts';
 
@@ -23,7 +24,7 @@ const reportingVoters = ({ input, entry, top }: PromotionSnapshot): readonly Rep
   return entry.members.flatMap((voter) => {
     if (epochOf(voter) !== top.epoch) return [];
     if (voter.instance === input.self.instance) return [{ voter, executed: input.local.executed }];
-    const { executed } = publishedBy(peerOf(input, voter.instance), input.service);
+    const { executed } = freshServer(input, voter.instance);
     return executed === undefined ? [] : [{ voter, executed }];
   });
 };
@@ -114,7 +115,7 @@ const withoutArbiter = ({ input, entry }: PromotionSnapshot, why: string): reado
     ({ instance }) =>
       instance !== input.self.instance &&
       !isGivenUp(input, instance) &&
-      publishedBy(peerOf(input, instance), input.service).readOnly !== true,
+      freshServer(input, instance).readOnly !== true,
   );
   if (unsure.length === 0) return [];
   return [

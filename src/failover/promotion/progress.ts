@@ -5,7 +5,7 @@ import type { Facts } from '../../model/facts.ts';
 import type { PeerStatus } from '../../model/peer.ts';
 import { type PromotionProgress, type PromotionStep, promotionSteps } from '../../model/promotion.ts';
 import { lastKnown } from '../../model/reading.ts';
-import { publishedIn, serviceOf } from '../role/voters.ts';
+import { serverIn } from '../role/server-report.ts';
 
 /** `epoch`: the one that this server claims, or was to claim. An older reading still counts, since entries never change. */
 export const promotionProgress = (epoch: number, facts: Facts, own: PeerStatus): PromotionProgress => {
@@ -13,7 +13,7 @@ export const promotionProgress = (epoch: number, facts: Facts, own: PeerStatus):
   const entry = record?.writers.find((primary) => primary.epoch === epoch);
   const claimed = entry !== undefined && own.holder !== undefined && sameHolder(entry.holder, own.holder);
   const closed = claimed && record !== undefined && activationOf(record, epoch) !== undefined;
-  const opened = closed && publishedIn(own.services[serviceOf(own) ?? '']).readOnly === false;
+  const opened = closed && serverIn(own.services).readOnly === false;
   const seen: { readonly [step in PromotionStep]: boolean } = {
     claimed,
     acknowledged: claimed && (closed || facts.claimed?.epoch === epoch),

@@ -6,6 +6,7 @@
 import { encode } from '../../cluster/record/entries.ts';
 import { activationOf } from '../../cluster/record/epochs.ts';
 import { showDuration } from '../../lib/quantity.ts';
+import { defaultTerms } from '../../model/lease.ts';
 import type { ClaimEntry, RoleRecord, VotersEntry } from '../../model/roles.ts';
 import { unapplied } from '../claim/claimant.ts';
 import { unproved } from '../claim/proved.ts';
@@ -13,7 +14,7 @@ import { decideReclaim } from '../claim/reclaim.ts';
 import { overrule, untilRecoveryRests } from '../election/decide.ts';
 import { orderOf } from '../election/move.ts';
 import { type FenceWait, fenceWaitOf, isPromotedByArbiter } from '../lease/fence-wait.ts';
-import { defaultTerms, leaseEnd } from '../lease/terms.ts';
+import { leaseEnd } from '../lease/terms.ts';
 import { decideChange } from '../lossless/change.ts';
 import { evidenceOf, handoverOf } from '../lossless/handover.ts';
 import { arbiterObjects, freshMs } from './arbiter-objections.ts';

@@ -2,17 +2,18 @@
  * Refuses adopted data that has no GTIDs. Replication could neither pass it on nor notice that other servers lack it, so its
  * server gets no role. Pure.
  */
+
 import { nameOfVoter } from '../../cluster/members/digest.ts';
 import type { Voter } from '../../model/roles.ts';
+import { freshServer } from './server-report.ts';
 import type { RefuseDecision, RoleInput } from './types.ts';
-import { peerOf, publishedBy } from './voters.ts';
 
 /** What is known of a voter's server, this host's own included. */
 export const stateOf = (
   input: RoleInput,
   { instance }: Voter,
 ): { readonly blank?: boolean | undefined; readonly adopted: boolean } =>
-  instance === input.self.instance ? input.local : publishedBy(peerOf(input, instance), input.service);
+  instance === input.self.instance ? input.local : freshServer(input, instance);
 
 /** Undefined if none of these voters has such data. */
 export const refuseWithoutGtids = (

@@ -2,12 +2,14 @@
  * Checks that no recovery in Orchestrator stands in the way of making this server writable (the activation rule in
  * docs/internals/protocol.md). Pure.
  */
+
 import type { ArbiterView, SeenRecovery } from '../../model/arbiter.ts';
 import type { ClaimEntry, RoleRecord, VotersEntry } from '../../model/roles.ts';
 import { isHere, nameAt } from './address.ts';
 import { isRunning, movingRecoveries, successorOf, unsettled } from './evidence.ts';
+import { freshServer } from './server-report.ts';
 import { type RoleInput, type WaitDecision, wait } from './types.ts';
-import { isGivenUp, isGivenUpAt, isTerminatedAt, peerOf, provedByVoters, publishedBy } from './voters.ts';
+import { isGivenUp, isGivenUpAt, isTerminatedAt, provedByVoters } from './voters.ts';
 
 /** An answer that was requested longer ago than this is stale, ms. */
 export const freshMs = 5_000;
@@ -96,9 +98,7 @@ export const byVoters = (
   const others = entry.members.filter(
     ({ instance }) => instance !== input.self.instance && !isGivenUp(input, instance),
   );
-  const unsure = others.filter(
-    ({ instance }) => publishedBy(peerOf(input, instance), input.service).readOnly !== true,
-  );
+  const unsure = others.filter(({ instance }) => freshServer(input, instance).readOnly !== true);
   // With a single voter, no other server can have been made writable.
   const isPast = entry.members.length === 1 || isLongReadOnly(input);
   if (isPast && unsure.length === 0 && provedByVoters(input, entry, top.epoch) !== undefined)

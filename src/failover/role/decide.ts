@@ -21,8 +21,8 @@ import { addressOf } from './address.ts';
 import { refuseWithoutGtids } from './adopted.ts';
 import { freshMs } from './arbiter-objections.ts';
 import { mustFence } from './fence.ts';
+import { freshServer } from './server-report.ts';
 import { type RefuseDecision, type RoleDecision, type RoleInput, type WaitDecision, wait } from './types.ts';
-import { peerOf, publishedBy } from './voters.ts';
 
 const decideReplica = (input: RoleInput, top: ClaimEntry): RoleDecision => {
   const { holder, epoch } = top;
@@ -47,7 +47,7 @@ const decideReplica = (input: RoleInput, top: ClaimEntry): RoleDecision => {
       because: `${holder.instance} is the primary of epoch ${epoch}: this server becomes its replica`,
     };
   }
-  const published = publishedBy(peerOf(input, holder.instance), input.service);
+  const published = freshServer(input, holder.instance);
   const executed = published.server === holder.server ? published.executed : undefined;
   return { kind: 'follow', epoch, writer: holder, address, ...(executed === undefined ? {} : { executed }) };
 };

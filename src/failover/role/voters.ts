@@ -6,78 +6,12 @@
 import { nameOfVoter, quorumOf } from '../../cluster/members/digest.ts';
 import { acknowledgedUnder, clusterStatuses, knownUnder } from '../../cluster/record/epochs.ts';
 import { showDuration } from '../../lib/quantity.ts';
-import type { JsonObject } from '../../model/json.ts';
 import type { Member } from '../../model/membership.ts';
 import type { PeerAnswer, PeerStatus } from '../../model/peer.ts';
+import { isFreshStatus } from '../../model/report.ts';
 import type { ClaimEntry, Voter, VotersEntry } from '../../model/roles.ts';
-import { defaultTerms } from '../lease/terms.ts';
-import { durabilityIn } from '../lossless/report.ts';
+import { freshServer, serverReport } from './server-report.ts';
 import { type RoleInput, type WaitDecision, wait } from './types.ts';
-
-/** What a peer publishes for this service. It is JSON from another host, so every field's type is checked. */
-export const publishedIn = (fields: JsonObject | undefined) => {
-  const text = (name: string): string | undefined => {
-    const value = fields?.[name];
-    return typeof value === 'string' ? value : undefined;
-  };
-  const flag = (name: string): boolean | undefined => {
-    const value = fields?.[name];
-    return typeof value === 'boolean' ? value : undefined;
-  };
-  const names = (name: string): readonly string[] => {
-    const value = fields?.[name];
-    return Array.isArray(value) ? value.map(String) : [];
-  };
-  const { lagSeconds, delaySeconds, dataBytes, elects, port } = fields ?? {};
-  return {
-    dialect: text('dialect'),
-    version: text('version'),
-    replicatesFrom: text('replicatesFrom'),
-    /** Absent where replication does not run. */
-    lagSeconds: typeof lagSeconds === 'number' ? lagSeconds : undefined,
-    /** The size of a copy of its data; absent until that is measured. */
-    dataBytes: typeof dataBytes === 'number' ? dataBytes : undefined,
-    blank: flag('blank'),
-    adopted: flag('adopted') === true,
-    /** The host has no server yet and an empty data directory, which is filled once there is a primary. */
-    awaitsData: flag('awaitsData') === true,
-    readOnly: flag('readOnly'),
-    server: text('server'),
-    executed: text('executed'),
-    received: text('received'),
-    durability: durabilityIn(fields),
-    /** Absent: this agent takes no part in elections. */
-    elects: (['first', 'backstop'] as const).find((one) => one === elects),
-    port: typeof port === 'number' ? port : undefined,
-    /** The server's unit does not run. */
-    down: flag('down') === true,
-    /** It is down, and has been started again. */
-    starts: flag('starts') === true,
-    /** The server has no connection left for its agent. */
-    full: flag('full') === true,
-    /** Its receiver is connected. */
-    streams: flag('streams') === true,
-    /** It is read-only, and an operator wants that. */
-    held: flag('held') === true,
-    /** It is read-only, and has the lease on which it would become writable. */
-    leased: flag('leased') === true,
-    /** Why it acknowledges no commit, and is promoted only by an operator. */
-    passive: text('passive'),
-    /** What the data or the primary has, and this server cannot offer. It is promoted only if no other can be. */
-    lacks: names('lacks'),
-    /** The settings whose effective values are not the primary's. */
-    differs: names('differs'),
-    /** How far it stays behind the primary on purpose. */
-    delaySeconds: typeof delaySeconds === 'number' ? delaySeconds : undefined,
-    /** It is an old primary that repairs itself. */
-    rejoins: flag('rejoins') === true,
-    /** The id of the switchover that this host has given up. */
-    declined: text('declined'),
-  };
-};
-
-export const publishedBy = (peer: PeerAnswer | undefined, service: string) =>
-  publishedIn(peer?.status?.services[service]);
 
 /**
  * The primary's executed GTID set, as its agent reported it while the server was writable in this epoch. From then on the
@@ -89,43 +23,21 @@ export const executedWhileWritable = (
   service: string,
   { epoch, holder }: ClaimEntry,
 ): string | undefined => {
-  const { server, readOnly, executed } = publishedBy(peer, service);
+  const { server, readOnly, executed } = serverReport.anyAge(peer?.status, service);
   const isOpen = server === holder.server && readOnly === false;
   return isOpen && peer?.status?.acknowledged === epoch ? executed : undefined;
 };
 
-/** Finds the service that has a primary: the one that publishes a server identity. */
-export const serviceOf = ({ services }: Pick<PeerStatus, 'services'>): string | undefined =>
-  Object.keys(services).find((name) => typeof services[name]?.['server'] === 'string');
-
-/** What a host publishes about the server of that service. */
-export const serverIn = (services: PeerStatus['services'] = {}) =>
-  publishedIn(services[serviceOf({ services }) ?? '']);
-
 export const isPassive = (input: RoleInput, instance: string): boolean =>
-  (instance === input.self.instance ? input.local : publishedBy(peerOf(input, instance), input.service))
-    .passive !== undefined;
+  (instance === input.self.instance ? input.local : freshServer(input, instance)).passive !== undefined;
 
 export const isUnequipped = (input: RoleInput, instance: string): boolean =>
   instance === input.self.instance
     ? input.local.unequipped === true
-    : publishedBy(peerOf(input, instance), input.service).lacks.length > 0;
-
-/** The replication lag of a host's server, s. Infinite if its replication does not run. */
-export const lagOf = (services: PeerStatus['services']): number => {
-  const lag = services[serviceOf({ services }) ?? '']?.['lagSeconds'];
-  return typeof lag === 'number' ? lag : Number.POSITIVE_INFINITY;
-};
+    : freshServer(input, instance).lacks.length > 0;
 
 /** The most that a successor may lag, s. Clients wait while it catches up, so a larger lag is waited out beforehand. */
 export const successorLagSeconds = 10;
-
-/**
- * The age at which an agent's report about its server is ignored: L + W + F + M, ms (the lease rule). Had the agent been dead
- * that long, its server would be fenced by now. A hung agent's report counts as no answer.
- */
-export const staleAfterMs =
-  defaultTerms.leaseMs + defaultTerms.noticeMs + defaultTerms.closeMs + defaultTerms.marginMs;
 
 const answerOf = (input: Pick<RoleInput, 'peers'>, instance: string): PeerAnswer | undefined =>
   input.peers.find((p) => p.instance === instance);
@@ -133,9 +45,8 @@ const answerOf = (input: Pick<RoleInput, 'peers'>, instance: string): PeerAnswer
 /** A peer's answer about its server. A stale answer, from an agent that hangs or is busy, counts as no answer. */
 export const peerOf = (input: Pick<RoleInput, 'peers'>, instance: string): PeerAnswer | undefined => {
   const answer = answerOf(input, instance);
-  const ageMs = answer?.status?.ageMs ?? 0;
-  if (answer === undefined || ageMs <= staleAfterMs) return answer;
-  const because = `its status is ${showDuration(ageMs)} old: its agent hangs, or is busy`;
+  if (answer === undefined || isFreshStatus(answer.status)) return answer;
+  const because = `its status is ${showDuration(answer.status?.ageMs ?? 0)} old: its agent hangs, or is busy`;
   return { instance, address: answer.address, because };
 };
 

@@ -7,9 +7,9 @@
 import { lastActivated } from '../../cluster/record/epochs.ts';
 import type { ArbiterView } from '../../model/arbiter.ts';
 import type { SeenServers, Writability } from '../../model/facts.ts';
-import type { JsonObject } from '../../model/json.ts';
 import { lastKnown, type Reading } from '../../model/reading.ts';
 import type { RoleRecord } from '../../model/roles.ts';
+import { serverReport } from './server-report.ts';
 
 export interface WritabilityBy {
   readonly [service: string]: Writability;
@@ -18,13 +18,13 @@ export interface WritabilityBy {
 /** `published`: each service's own report; one with a role reports `readOnly`. `mono`: taken before the observation. */
 export const trackWritability = (
   before: WritabilityBy,
-  published: readonly (readonly [service: string, status: JsonObject])[],
+  published: readonly (readonly [service: string, report: object])[],
   mono: number,
 ): WritabilityBy =>
   Object.fromEntries(
     published.flatMap(([service, reported]) => {
-      const readOnly = reported['readOnly'];
-      if (typeof readOnly !== 'boolean') return [];
+      const { readOnly } = serverReport.decode(reported);
+      if (readOnly === undefined) return [];
       const last = before[service];
       const writability = last?.open === !readOnly ? last : { open: !readOnly, since: mono };
       return [[service, writability] as const];
@@ -45,7 +45,7 @@ export const trackServers = (
   const epoch = record && lastActivated(record)?.epoch;
   if (view?.kind !== 'known' || epoch === undefined) return undefined;
   const reported = view.value.servers.flatMap(({ alive, address, readOnly }) =>
-    alive ? [[address.host, { readOnly }] as const] : [],
+    alive ? [[address.host, serverReport.write({ readOnly })] as const] : [],
   );
   return { epoch, by: trackWritability(before?.epoch === epoch ? before.by : {}, reported, mono) };
 };

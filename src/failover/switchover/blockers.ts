@@ -1,9 +1,9 @@
 /** Reads what the primary and its successor have answered to an inquiry before a switchover (docs/failover.md). Pure. */
-import { isFields } from '../../lib/json.ts';
+
 import type { Facts } from '../../model/facts.ts';
 import type { PeerStatus } from '../../model/peer.ts';
 import { type Inquiry, type Objection, type SwitchoverPlan, stallSeconds } from '../../model/switchover.ts';
-import { serviceOf } from '../role/voters.ts';
+import { serverReport, serviceOf } from '../role/server-report.ts';
 import { statusesOf } from './snapshot.ts';
 
 export interface Answers {
@@ -19,13 +19,10 @@ const forced = (to: string): string => `agent switchover --to ${to} --force --ye
 export const answersTo = ({ id, from, to }: Inquiry, facts: Facts, own: PeerStatus): Answers => {
   const statuses = statusesOf({ facts, own });
   const answerOf = (instance: string) => {
-    const { blockers } = statuses.get(instance)?.services[serviceOf(own) ?? ''] ?? {};
-    return isFields(blockers) && blockers['id'] === id ? blockers : undefined;
+    const { blockers } = serverReport.anyAge(statuses.get(instance), serviceOf(own) ?? '');
+    return blockers?.id === id ? blockers : undefined;
   };
-  const foundOn = (instance: string): readonly string[] | undefined => {
-    const found = answerOf(instance)?.['found'];
-    return Array.isArray(found) ? found.map(String) : undefined;
-  };
+  const foundOn = (instance: string) => answerOf(instance)?.found;
   const objections = (instance: string, what: string): readonly Objection[] =>
     (foundOn(instance) ?? []).map((found) => ({
       because: `${instance} could not ${what}: ${found}`,
@@ -34,7 +31,7 @@ export const answersTo = ({ id, from, to }: Inquiry, facts: Facts, own: PeerStat
   return {
     complete: foundOn(from) !== undefined && foundOn(to) !== undefined,
     blockers: [...objections(from, 'become read-only'), ...objections(to, 'apply the last commits')],
-    behind: answerOf(to)?.['behind'] === true,
+    behind: answerOf(to)?.behind === true,
   };
 };
 

@@ -8,7 +8,7 @@ import { lastKnown } from '../../model/reading.ts';
 import type { RoleRecord, Voter } from '../../model/roles.ts';
 import type { Objection, Place, SwitchoverDecision } from '../../model/switchover.ts';
 import { isRunning, successorOf, unsettled } from '../role/evidence.ts';
-import { publishedIn, serviceOf } from '../role/voters.ts';
+import { serverReport, serviceOf } from '../role/server-report.ts';
 import {
   publishedOf,
   type SwitchoverInput,
@@ -41,7 +41,7 @@ export const switchoverSnapshotOf = (
   const service = serviceOf(own);
   if (service === undefined && facts.election !== undefined)
     return unknown('this host has no data at the moment', 'run it on another host');
-  const byAgents = publishedIn(own.services[service ?? '']).elects === 'first';
+  const byAgents = serverReport.anyAge(own, service ?? '').elects === 'first';
   if ((arbiter === undefined && !byAgents) || service === undefined)
     return refuse({
       because: 'this host does not run a server and an Orchestrator',

@@ -1,4 +1,5 @@
 /** Decides whether the primary may switch over for its own restart. It goes last, so that the writes move once. Pure. */
+
 import { clusterPause } from '../../cluster/pause.ts';
 import { highestClaim } from '../../cluster/record/epochs.ts';
 import { newestVoters } from '../../cluster/voters/listed.ts';
@@ -6,8 +7,8 @@ import type { Facts } from '../../model/facts.ts';
 import type { PeerStatus } from '../../model/peer.ts';
 import { lastKnown } from '../../model/reading.ts';
 import { seriesOf } from '../election/candidates.ts';
-import { publishedIn, serviceOf } from '../role/voters.ts';
-import { upgradeIn } from '../upgrade/order.ts';
+import { serverIn, serviceOf } from '../role/server-report.ts';
+import { upgradeStatusReport } from '../upgrade/order.ts';
 import { statusesOf } from './snapshot.ts';
 
 const votersIn = ({ roles }: Facts): readonly string[] => {
@@ -32,12 +33,10 @@ export const maintenanceObstacle = (facts: Facts, own: PeerStatus): string | und
     if (governor.wants.length > 0 || (governor.scheduled === true && !needsSwitchover(facts, voter)))
       return `${voter} has a restart to do first`;
   }
-  const servers = voters
-    .flatMap((voter) => statuses.get(voter) ?? [])
-    .map((status) => status.services[serviceOf(status) ?? '']);
-  const versions = servers.map((server) => publishedIn(server).version);
-  const isUpgrading = servers
-    .flatMap((server) => upgradeIn(server) ?? [])
+  const answers = voters.flatMap((voter) => statuses.get(voter) ?? []);
+  const versions = answers.map(({ services }) => serverIn(services).version);
+  const isUpgrading = answers
+    .flatMap((status) => upgradeStatusReport.anyAge(status, serviceOf(status) ?? '').upgrade ?? [])
     .some(
       ({ state, order }) => state !== 'settled' || (order.goal === 'upgrade' && new Set(versions).size > 1),
     );

@@ -1,6 +1,7 @@
 /** The progress and the result of a switchover, from the record and the agents' reports about their servers. Pure. */
 
 import { activationOf, highestClaim } from '../../cluster/record/epochs.ts';
+import { raftReport } from '../../cluster/reports/raft.ts';
 import type { SwitchoverOrder } from '../../model/election.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { PeerStatus } from '../../model/peer.ts';
@@ -13,7 +14,7 @@ import {
   type TakeoverAnswer,
 } from '../../model/switchover.ts';
 import { successorOf, unsettled } from '../role/evidence.ts';
-import { publishedIn, serviceOf } from '../role/voters.ts';
+import { serverReport, serviceOf } from '../role/server-report.ts';
 import { publishedOf, statusesOf } from './snapshot.ts';
 
 /** A reading shows the old primary writable again only if taken this long after the failure, ms. Earlier ones may predate it. */
@@ -128,11 +129,11 @@ const isCutShort = (
 ): boolean => {
   const next = at(to.address);
   if (by === undefined || next === undefined) return false;
-  const token = at(by.address)?.services[by.service]?.['token'];
+  const { token } = raftReport.anyAge(at(by.address), by.service);
   return (
-    typeof token === 'string' &&
+    token !== undefined &&
     token !== by.token &&
-    publishedIn(next.services[serviceOf(own) ?? '']).readOnly === true
+    serverReport.anyAge(next, serviceOf(own) ?? '').readOnly === true
   );
 };
 

@@ -7,7 +7,8 @@ import type { Facts } from '../../model/facts.ts';
 import type { PeerStatus } from '../../model/peer.ts';
 import type { ClaimEntry, Voter, VotersEntry } from '../../model/roles.ts';
 import type { FindErrant } from '../../model/switchover.ts';
-import { executedWhileWritable, publishedIn } from '../role/voters.ts';
+import { serverReport } from '../role/server-report.ts';
+import { executedWhileWritable } from '../role/voters.ts';
 
 export interface SwitchoverInput {
   readonly facts: Facts;
@@ -58,7 +59,7 @@ export const viewOfAgents = (
   recoveries: [],
   enabled: clusterPause(roles, at) === undefined,
   servers: [...statuses.values()].map(({ address, services }): SeenServer => {
-    const { readOnly, replicatesFrom, port = 3306 } = publishedIn(services[service]);
+    const { readOnly, replicatesFrom, port = 3306 } = serverReport.anyAge({ services }, service);
     return {
       address: { host: address, port },
       ...(replicatesFrom === undefined ? {} : { master: { host: replicatesFrom, port } }),
@@ -74,7 +75,7 @@ export const seenAt = ({ view }: SwitchoverSnapshot, address: string): SeenServe
 
 /** What an instance's agent reports about its server. */
 export const publishedOf = (snapshot: Pick<SwitchoverSnapshot, 'statuses' | 'service'>, instance: string) =>
-  publishedIn(snapshot.statuses.get(instance)?.services[snapshot.service]);
+  serverReport.anyAge(snapshot.statuses.get(instance), snapshot.service);
 
 /**
  * A voter's errant transactions: those that the primary neither has nor wrote. Undefined if that cannot be determined. Empty

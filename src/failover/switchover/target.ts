@@ -1,6 +1,7 @@
 /** Which voters may become the primary in a switchover, and which is best: one that stays, and that clients reach. Pure. */
 
 import { nameOfVoter } from '../../cluster/members/digest.ts';
+import { serviceReport } from '../../cluster/reports/service.ts';
 import { isDue, noticeText } from '../../model/notice.ts';
 import type { PeerStatus } from '../../model/peer.ts';
 import { lastKnown } from '../../model/reading.ts';
@@ -8,7 +9,7 @@ import type { Voter } from '../../model/roles.ts';
 import type { Objection } from '../../model/switchover.ts';
 import { compareRanks, seriesOf } from '../election/candidates.ts';
 import { isLeaving, successorLagSeconds } from '../role/voters.ts';
-import { upgradeIn } from '../upgrade/order.ts';
+import { upgradeStatusReport } from '../upgrade/order.ts';
 import { errantAt, publishedOf, type SwitchoverSnapshot, seenAt } from './snapshot.ts';
 
 /** A switchover must gain at least this much time, ms. */
@@ -58,7 +59,11 @@ const newerThan = (snapshot: SwitchoverSnapshot, voter: Voter): string | undefin
   const series = seriesOf(own.version);
   if (series === undefined) return 'its version is not known';
   const { statuses, writer, service, byAgents } = snapshot;
-  if (upgradeIn(statuses.get(writer.instance)?.services[service])?.successors.includes(voter.instance))
+  if (
+    upgradeStatusReport
+      .anyAge(statuses.get(writer.instance), service)
+      .upgrade?.successors.includes(voter.instance)
+  )
     return undefined;
   const older = snapshot.list.members.find((other) => {
     const { version, dialect, passive } = publishedOf(snapshot, other.instance);
@@ -100,7 +105,7 @@ export const unhealthyText = ({ about }: PeerStatus): string => {
 const isOnlyRouterUnhealthy = ({ about, services }: PeerStatus): boolean =>
   about !== undefined &&
   about.stages.length > 0 &&
-  about.stages.every(({ name }) => services[name.split('/')[0] ?? '']?.['onlyRoutes'] === true);
+  about.stages.every(({ name }) => serviceReport.anyAge({ services }, name.split('/')[0] ?? '').onlyRoutes);
 
 const byHealth = ({ statuses }: SwitchoverSnapshot, voter: Voter): string | undefined => {
   const status = statuses.get(voter.instance);

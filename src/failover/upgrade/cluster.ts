@@ -1,15 +1,18 @@
 /** The cluster as an upgrade sees it, and the health gate that comes before each disruptive step. Pure. */
+
 import { clusterPause } from '../../cluster/pause.ts';
 import { activationOf, highestClaim } from '../../cluster/record/epochs.ts';
 import { newestVoters } from '../../cluster/voters/listed.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { PeerStatus } from '../../model/peer.ts';
 import { lastKnown } from '../../model/reading.ts';
+import { hasService, isFreshStatus } from '../../model/report.ts';
 import type { ClaimEntry } from '../../model/roles.ts';
 import type { UpgradeOrder, UpgradeStatus } from '../../model/upgrade.ts';
 import { isMoving } from '../election/outage.ts';
-import { publishedIn, staleAfterMs, successorLagSeconds } from '../role/voters.ts';
-import { isSameOrder, isUpgraded, upgradeIn } from './order.ts';
+import { serverReport } from '../role/server-report.ts';
+import { successorLagSeconds } from '../role/voters.ts';
+import { isSameOrder, isUpgraded, upgradeStatusReport } from './order.ts';
 
 export interface UpgradeHost {
   readonly instance: string;
@@ -49,7 +52,7 @@ const problemOf = (
   replicates: boolean,
 ): string | undefined => {
   if (status === undefined) return 'its agent does not answer';
-  const { version, readOnly, lagSeconds = 0, durability, passive } = publishedIn(status.services[service]);
+  const { version, readOnly, lagSeconds = 0, durability, passive } = serverReport.anyAge(status, service);
   if (version === undefined) return 'its server does not answer';
   if (status.paused) return 'its agent is paused';
   if ((status.acknowledged ?? top.epoch) !== top.epoch) return 'its agent knows another epoch';
@@ -88,16 +91,13 @@ export const upgradeClusterOf = (
     own,
     ...facts.peers
       .flatMap(({ status }) => status ?? [])
-      .filter(
-        (one) =>
-          one.incarnation === incarnation && (one.ageMs ?? 0) <= staleAfterMs && service in one.services,
-      ),
+      .filter((one) => one.incarnation === incarnation && isFreshStatus(one) && hasService(one, service)),
   ];
   const address = voters.find(({ instance }) => instance === top.holder.instance)?.address;
   const ids = new Set([voters, statuses].flatMap((list) => list.map(({ instance }) => instance).toSorted()));
   const hosts = [...ids].map((instance): UpgradeHost => {
     const status = statuses.find((one) => one.instance === instance);
-    const { version, passive, replicatesFrom, lagSeconds } = publishedIn(status?.services[service]);
+    const { version, passive, replicatesFrom, lagSeconds } = serverReport.anyAge(status, service);
     const replicates = replicatesFrom === address && lagSeconds !== undefined;
     const isLeaving = members.some(({ id, lifecycle }) => id === instance && lifecycle === 'leaving');
     return {
@@ -109,7 +109,7 @@ export const upgradeClusterOf = (
       replicates,
       problem: isLeaving ? 'it is leaving the group' : problemOf(status, service, top, replicates),
       unsettled: status?.governor?.well !== true || status.governor.wants.length > 0,
-      status: upgradeIn(status?.services[service]),
+      status: upgradeStatusReport.anyAge(status, service).upgrade,
     };
   });
   const primary = hosts.find(({ instance }) => instance === top.holder.instance);

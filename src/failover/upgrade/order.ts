@@ -1,47 +1,73 @@
 /** Reads the order of an upgrade, and compares versions with it (the upgrade rule in docs/internals/protocol.md). Pure. */
+
 import * as z from 'zod';
 import { lastActivated } from '../../cluster/record/epochs.ts';
 import { parseJson } from '../../lib/json.ts';
 import type { Facts } from '../../model/facts.ts';
-import type { JsonObject } from '../../model/json.ts';
+import { field } from '../../model/fields.ts';
+import { declareNote } from '../../model/note.ts';
 import type { PeerAnswer } from '../../model/peer.ts';
 import { lastKnown } from '../../model/reading.ts';
-import type { UpgradeOrder, UpgradeProgress, UpgradeStatus } from '../../model/upgrade.ts';
+import { declareReport } from '../../model/report.ts';
+import type { UpgradeOrder, UpgradeProgress } from '../../model/upgrade.ts';
 import { compareRanks, seriesOf } from '../election/candidates.ts';
-import { isLeaving, publishedBy } from '../role/voters.ts';
-
-export const upgradeNotes = {
-  order: (service: string): string => `${service}.upgrade`,
-  /** The step that was started last. */
-  step: (service: string): string => `${service}.upgrade-step`,
-  /** Why the switchover has not happened. */
-  switchover: (service: string): string => `${service}.upgrade-switchover`,
-} as const;
+import { serverReport } from '../role/server-report.ts';
+import { isLeaving } from '../role/voters.ts';
 
 const release = z.string().regex(/^\d{1,4}\.\d{1,4}\.\d{1,4}$/);
 const id = z.string().regex(/^[\w.-]+$/);
 const failure = z.object({ because: z.string(), remedy: z.string() });
 
-const orderShape = z.object({
-  incarnation: z.string(),
-  number: z.int(),
-  instance: z.string(),
-  run: id,
-  goal: z.enum(['upgrade', 'finish', 'rollback']),
-  from: release,
-  to: release,
-  epoch: z.int(),
-  backups: z.boolean(),
-  ended: z.boolean(),
-});
+export const upgradeOrderNote = declareNote(
+  '<service>.upgrade',
+  'The newest order to upgrade that this agent has heard of',
+  {
+    incarnation: field.text('of the cluster'),
+    number: z.int().describe('the highest counts'),
+    instance: field.text('where it was given, which breaks a tie'),
+    run: id.describe('shared by the orders in one direction, and by the steps done for them'),
+    goal: z
+      .enum(['upgrade', 'finish', 'rollback'])
+      .describe('`upgrade` leaves the old primary on the old version'),
+    from: release.describe('the old release'),
+    to: release.describe('the new release'),
+    epoch: z.int().describe('the highest when it was given'),
+    backups: field.boolean('backups are made before and after'),
+    ended: field.boolean('every host has reached the goal'),
+  },
+);
 
-const statusShape = z.object({
-  order: orderShape,
-  done: z.array(z.string()),
-  state: z.enum(['waiting', 'busy', 'settled']),
-  activity: z.string(),
-  failure: failure.optional(),
-  successors: z.array(z.string()),
+export const upgradeStepNote = declareNote(
+  '<service>.upgrade-step',
+  'The step of an upgrade that was started last',
+  {
+    step: field.text('its name'),
+    at: field.number('when, Unix ms'),
+  },
+);
+
+export const upgradeSwitchoverNote = declareNote(
+  '<service>.upgrade-switchover',
+  "An upgrade's last request for a switchover",
+  {
+    number: field.number('of the order'),
+    because: field.text('why it was refused; empty if it began'),
+  },
+);
+
+export const upgradeStatusReport = declareReport('A MySQL or MariaDB server that was ordered to upgrade', {
+  upgrade: z
+    .object({
+      order: z.object(upgradeOrderNote.fields),
+      done: z.array(z.string()),
+      state: z.enum(['waiting', 'busy', 'settled']),
+      activity: z.string(),
+      failure: failure.optional(),
+      successors: z.array(z.string()),
+    })
+    .describe(
+      "the newest order that it has heard of, this host's steps for it, and to whom the primary is to switch over",
+    ),
 });
 
 const progressShape = z.object({
@@ -58,10 +84,6 @@ export const parseProgress = (text: string | undefined, { run }: UpgradeOrder): 
   return saved?.run === run ? saved : { run, done: {}, packages: [], installing: saved?.installing };
 };
 
-/** `published`: a service's part of a status. */
-export const upgradeIn = (published: JsonObject | undefined): UpgradeStatus | undefined =>
-  published?.['upgrade'] === undefined ? undefined : statusShape.safeParse(published['upgrade']).data;
-
 type OwnFacts = Pick<Facts, 'state' | 'members'>;
 
 const isOfIncarnation = ({ members }: OwnFacts, { incarnation }: UpgradeOrder): boolean =>
@@ -69,8 +91,7 @@ const isOfIncarnation = ({ members }: OwnFacts, { incarnation }: UpgradeOrder): 
 
 /** The order that this agent has saved, also one that has ended. */
 export const savedOrder = (facts: OwnFacts, service: string): UpgradeOrder | undefined => {
-  const note = facts.state.notes[upgradeNotes.order(service)];
-  const order = note && orderShape.safeParse(note).data;
+  const order = upgradeOrderNote(service).whole(facts.state);
   return order && isOfIncarnation(facts, order) ? order : undefined;
 };
 
@@ -94,7 +115,7 @@ export const newerOrder = (
 ): UpgradeOrder | undefined => {
   const own = savedOrder(facts, service);
   const newest = facts.peers
-    .flatMap(({ status }) => upgradeIn(status?.services[service])?.order ?? [])
+    .flatMap(({ status }) => upgradeStatusReport.anyAge(status, service).upgrade?.order ?? [])
     .filter((order) => isOfIncarnation(facts, order))
     .reduce((best, order) => (best === undefined || supersedes(order, best) ? order : best), own);
   return newest === own ? undefined : newest;
@@ -149,7 +170,7 @@ export const releaseToRecord = (
   version: string,
 ): { readonly release?: string } => {
   const isOlder = (peer: PeerAnswer): boolean =>
-    (seriesOf(publishedBy(peer, service).version ?? version) ?? 0) < (seriesOf(version) ?? 0);
+    (seriesOf(serverReport.anyAge(peer?.status, service).version ?? version) ?? 0) < (seriesOf(version) ?? 0);
   const isRefreshed =
     facts.peers.some((peer) => isLeaving(facts, peer.instance) && isOlder(peer)) &&
     facts.peers.every((peer) => isLeaving(facts, peer.instance) || !isOlder(peer));

@@ -1,6 +1,7 @@
 /** Fences a server by stopping it. */
 
 import { access } from 'node:fs/promises';
+import { again, poll } from '../../lib/poll.ts';
 import { hasEnded } from '../../model/units.ts';
 import type { Clock } from '../clock/port.ts';
 import type { Processes } from '../processes/port.ts';
@@ -35,9 +36,10 @@ export const withStopFence = (other: FenceDriver, { clock, units, processes }: P
       {},
       left(),
     );
-    while (!(await isOver())) {
+    await poll({ everyMs: pollMs, clock }, async () => {
+      if (await isOver()) return undefined;
       if (left().deadlineMs <= 0) throw new Error('it has not stopped in time');
-      await clock.sleep(pollMs);
-    }
+      return again;
+    });
   },
 });

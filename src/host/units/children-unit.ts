@@ -1,4 +1,5 @@
 /** Keeps one program running as a child process, by its restart policy. Its states are those of a unit under systemd. */
+import { doublingMs } from '../../lib/backoff.ts';
 import { OperatorError } from '../../model/errors.ts';
 import { forgetAfterMs, type StoredProgram } from '../../model/program.ts';
 import type { UnitState } from '../../model/units.ts';
@@ -220,7 +221,9 @@ export class ChildUnit {
       const isAgain = policy === 'always' || (policy === 'on_failure' && ending.result !== 'success');
       if (!isAgain || wanted.aborted) return this.#rest(ending);
       const isFirst = delayMs === 0 || clock.now().mono - began >= forgetAfterMs;
-      delayMs = isFirst ? backoffMs : Math.max(backoffMs, Math.min(delayMs * 2, maxBackoffMs));
+      delayMs = isFirst
+        ? backoffMs
+        : Math.max(backoffMs, doublingMs({ firstMs: delayMs, capMs: maxBackoffMs }, 2));
       const slept = clock.sleep(delayMs, wanted).catch(() => undefined);
       const note = `${ending.note}; starts again in ${delayMs} ms`;
       this.#become(

@@ -1,4 +1,5 @@
 /** Runs one systemd job: enqueues it with --no-block, then polls the unit's state for the result. */
+import { again, poll } from '../../lib/poll.ts';
 import type { CallContext } from '../../model/call.ts';
 import type { Clock } from '../clock/port.ts';
 import type { Read } from './bus-show.ts';
@@ -48,22 +49,19 @@ const one = async (tools: Tools, unit: string, ctx: CallContext): Promise<Shown>
 };
 
 /** A service between two attempts of Restart= has no job, but is not running yet either. */
-const settled = (verb: Verb, { busy, state }: Shown): boolean =>
+const hasSettled = (verb: Verb, { busy, state }: Shown): boolean =>
   !busy && (verb === 'stop' || (state.active !== 'deactivating' && state.active !== 'reloading'));
 
-const awaitJob = async (
-  tools: Tools,
-  verb: Verb,
-  unit: string,
-  ctx: CallContext,
-): Promise<Shown | 'timeout'> => {
-  const end = tools.clock.now().mono + ctx.deadlineMs;
-  for (let poll = 0; ; poll += 1) {
-    const shown = await one(tools, unit, ctx);
-    if (settled(verb, shown)) return shown;
-    if (tools.clock.now().mono >= end) return 'timeout';
-    await tools.clock.sleep(POLLS_MS[poll] ?? SLOW_POLL_MS, ctx.signal);
-  }
+const awaitJob = (tools: Tools, verb: Verb, unit: string, ctx: CallContext): Promise<Shown | 'timeout'> => {
+  const everyMs = (attempts: number): number => POLLS_MS[attempts - 1] ?? SLOW_POLL_MS;
+  return poll(
+    { everyMs, withinMs: ctx.deadlineMs, clock: tools.clock, signal: ctx.signal },
+    async (isOver) => {
+      const shown = await one(tools, unit, ctx);
+      if (hasSettled(verb, shown)) return shown;
+      return isOver() ? ('timeout' as const) : again;
+    },
+  );
 };
 
 /**

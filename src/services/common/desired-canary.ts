@@ -2,6 +2,9 @@
  * Holds a stage until the process that was just started has passed its canary. The host keeps its turn meanwhile, and after
  * the stage's timeout the previous files come back. A later failure is left to the checks: a restart would not fix it. Pure.
  */
+
+import { field } from '../../model/fields.ts';
+import { declareNote } from '../../model/note.ts';
 import type { Reading } from '../../model/reading.ts';
 import type { AgentState } from '../../model/state.ts';
 import type { UnitState } from '../../model/units.ts';
@@ -13,20 +16,23 @@ import { waitFor } from './wants.ts';
 /** The timeout of the canary after a start. It is part of an observation, which has 2 s in all. */
 export const startCanaryMs = 1_200;
 
-const keyOf = (service: string): string => `${service}.served`;
+export const servedNote = declareNote('<service>.served', 'The last start that the canary has tested', {
+  invocation: field.text("systemd's id of it"),
+  done: field.flag('the canary succeeded'),
+});
 
 export const needsCanary = (
   service: string,
-  { notes }: Pick<AgentState, 'notes'>,
+  state: Pick<AgentState, 'notes'>,
   unit: Reading<UnitState>,
 ): boolean =>
   unit.kind === 'known' &&
   unit.value.active === 'active' &&
-  notes[keyOf(service)]?.['invocation'] !== unit.value.invocation;
+  servedNote(service).read(state).invocation !== unit.value.invocation;
 
 /** Whether the canary succeeded on the last start that it tested. */
-export const hasServed = (service: string, { notes }: Pick<AgentState, 'notes'>): boolean =>
-  notes[keyOf(service)]?.['done'] === true;
+export const hasServed = (service: string, state: Pick<AgentState, 'notes'>): boolean =>
+  servedNote(service).read(state).done;
 
 /**
  * Waits while the canary fails. `canary` is absent once this start has passed. A server that cannot be tested is not waited
@@ -46,7 +52,7 @@ export const servedStages = (
     noteStage(
       service,
       'served',
-      { [keyOf(service)]: note },
+      servedNote(service).write(note),
       'this start of the server needs no more test requests',
     ),
   ];

@@ -5,9 +5,12 @@
  * themselves. A process that answers is never restarted, whatever the answer: the cause of its problem may be elsewhere. Two
  * notes keep the start of the hang and the past restarts across restarts of the agent.
  */
+
+import * as z from 'zod';
 import { showDuration } from '../../lib/quantity.ts';
 import type { Facts } from '../../model/facts.ts';
-import type { Json } from '../../model/json.ts';
+import { field } from '../../model/fields.ts';
+import { declareNote } from '../../model/note.ts';
 import type { Reading } from '../../model/reading.ts';
 import type { UnitState } from '../../model/units.ts';
 import type { DesiredStage, UnitWant } from '../../model/want.ts';
@@ -42,39 +45,41 @@ export const hangOf = (
   hangs: lost && unit.kind === 'known' && unit.value.active === 'active',
 });
 
-const seenKey = ({ service }: Hang): string => `${service}.hung`;
-const restartsKey = ({ service }: Hang): string => `${service}.hung-restarts`;
+export const hungNote = declareNote('<service>.hung', 'Its process does not answer', {
+  since: field.number('when that began, Unix ms'),
+  seen: field.number('when it was last confirmed, Unix ms'),
+});
 
-const isTime = (value: Json | undefined): value is number => typeof value === 'number';
+export const hungRestartsNote = declareNote('<service>.hung-restarts', 'The restarts of a hung process', {
+  at: z.array(z.number()).default([]).describe('their times within the last hour, Unix ms'),
+});
 
 /** When the current uninterrupted hang began; undefined when it begins now. */
 const sinceOf = (hang: Hang, { state, at }: Facts): number | undefined => {
-  const { since, seen } = state.notes[seenKey(hang)] ?? {};
-  if (!isTime(since) || !isTime(seen)) return undefined;
+  const { since, seen } = hungNote(hang.service).read(state);
+  if (since === undefined || seen === undefined) return undefined;
   return since <= seen && seen <= at.wall && at.wall - seen <= gapMs ? since : undefined;
 };
 
-const recentRestarts = (hang: Hang, { state, at }: Facts): readonly number[] => {
-  const { at: times } = state.notes[restartsKey(hang)] ?? {};
-  return Array.isArray(times)
-    ? times.filter(isTime).filter((time) => time <= at.wall && at.wall - time < hourMs)
-    : [];
-};
+const recentRestarts = (hang: Hang, { state, at }: Facts): readonly number[] =>
+  hungRestartsNote(hang.service)
+    .read(state)
+    .at.filter((time) => time <= at.wall && at.wall - time < hourMs);
 
 /** The stage that notes a hang or its end; none while the note is up to date. */
 export const hungStages = (hang: Hang, facts: Facts): readonly DesiredStage[] => {
   const { service, afterMs, hangs } = hang;
   if (afterMs === undefined) return [];
-  const before = facts.state.notes[seenKey(hang)] ?? {};
+  const before = hungNote(service).read(facts.state);
   const now = facts.at.wall;
   const since = sinceOf(hang, facts);
   const isNoted = hangs
-    ? since !== undefined && isTime(before['seen']) && now - before['seen'] < keepMs
-    : before['since'] === undefined;
+    ? since !== undefined && before.seen !== undefined && now - before.seen < keepMs
+    : before.since === undefined;
   if (isNoted) return [];
   const because = hangs ? 'its process does not answer' : 'its process answers, or does not run';
   const seen = hangs ? { since: since ?? now, seen: now } : {};
-  return [noteStage(service, 'hung', { [seenKey(hang)]: seen }, because)];
+  return [noteStage(service, 'hung', hungNote(service).write(seen), because)];
 };
 
 /** Adds a restart to `unit` when its process hangs. It follows the unit's restart rule and always waits for its turn. */
@@ -96,7 +101,7 @@ export const restartWhenHung = (unit: UnitWant, hang: Hang, facts: Facts): UnitW
   if (now - since < afterMs)
     return held(`the restart is due after ${showDuration(afterMs)} without an answer`);
   if (unit.restart === 'held') return held(unit.restartBecause);
-  const attempts = { [restartsKey(hang)]: { at: [...restarts, now] } };
+  const attempts = hungRestartsNote(service).write({ at: [...restarts, now] });
   const attempt = note(service, attempts, 'the attempt is recorded first');
   const { restartBecause } = unit;
   return { ...unit, again: { restart: 'governed', restartBecause, beforeRestart: [attempt], because } };

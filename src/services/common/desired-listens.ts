@@ -3,6 +3,10 @@
  * next restart, which waits for its turn. If the agent used the new port earlier, every host would seem down and none would
  * get a turn. Pure.
  */
+
+import * as z from 'zod';
+import { field } from '../../model/fields.ts';
+import { declareNote } from '../../model/note.ts';
 import type { Reading } from '../../model/reading.ts';
 import type { AgentState } from '../../model/state.ts';
 import type { UnitState } from '../../model/units.ts';
@@ -27,33 +31,37 @@ export const placesIn = <P extends ListenOptions>(text: string, names: Names<P>,
   return { ...wanted, ...Object.fromEntries(found) };
 };
 
-const keyOf = (service: string): string => `${service}.listens`;
+export const listensNote = declareNote('<service>.listens', 'Where its process listens', {
+  invocation: field.text("systemd's id of the start"),
+  places: z
+    .record(z.string(), z.union([z.string(), z.number()]))
+    .describe('the options for ports and addresses that it has loaded'),
+});
 
 /** Where the process listens now. `written` is from the settings on disk, which a start not yet noted has just loaded. */
 export const listensAt = <P extends ListenOptions>(
   service: string,
   unit: Reading<UnitState>,
-  { notes }: Pick<AgentState, 'notes'>,
+  state: Pick<AgentState, 'notes'>,
   { wanted, written }: { readonly wanted: P; readonly written: P },
 ): P => {
   if (unit.kind === 'known' && unit.value.active !== 'active') return wanted;
-  const { invocation, places } = notes[keyOf(service)] ?? {};
+  const { invocation, places } = listensNote(service).read(state);
   const isNoted = unit.kind === 'unknown' || unit.value.invocation === invocation;
-  return isNoted && typeof places === 'object' ? { ...wanted, ...places } : written;
+  return isNoted && places !== undefined ? { ...wanted, ...places } : written;
 };
 
 /** Notes where the process listens: once for each start, as soon as it has answered there. */
 export const listensStages = (
   service: string,
-  { notes }: Pick<AgentState, 'notes'>,
+  state: Pick<AgentState, 'notes'>,
   unit: Reading<UnitState>,
   places: ListenOptions,
   answer: Reading<unknown>,
 ): readonly DesiredStage[] => {
   if (unit.kind === 'unknown' || unit.value.active !== 'active' || answer.kind === 'unknown') return [];
   const { invocation } = unit.value;
-  const key = keyOf(service);
-  if (notes[key]?.['invocation'] === invocation) return [];
+  if (listensNote(service).read(state).invocation === invocation) return [];
   const because = 'the process keeps these ports until its next start';
-  return [noteStage(service, 'listens', { [key]: { invocation, places } }, because)];
+  return [noteStage(service, 'listens', listensNote(service).write({ invocation, places }), because)];
 };

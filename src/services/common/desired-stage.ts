@@ -1,7 +1,7 @@
 /** Builds the stages of a service and the want for its systemd unit. Pure. */
 
 import type { ProfileInput } from '../../engine/profile/profile.ts';
-import type { AgentState } from '../../model/state.ts';
+import type { NoteWrites } from '../../model/note.ts';
 import type { DesiredStage, FileWant, UnitWant, Want } from '../../model/want.ts';
 import { note } from './desired-steps.ts';
 import { fingerprintOf } from './fingerprint.ts';
@@ -53,7 +53,7 @@ export const sideStage = (
 export const noteStage = (
   service: string,
   part: string,
-  notes: AgentState['notes'],
+  notes: NoteWrites,
   because: string,
 ): DesiredStage => {
   const name = `${service}/${part}`;

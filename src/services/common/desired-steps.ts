@@ -1,6 +1,7 @@
 /** Builders for wants that are one step each, with ids that stay the same from plan to plan. Pure. */
+
 import type { RecordEntry } from '../../cluster/record/entries.ts';
-import type { AgentState } from '../../model/state.ts';
+import type { NoteWrites } from '../../model/note.ts';
 import type { StepOf } from '../../model/step.ts';
 import type { DoWant, WaitWant } from '../../model/want.ts';
 import { waitFor } from './wants.ts';
@@ -30,7 +31,7 @@ export const write = (
 });
 
 /** Each note replaces the note with the same key. */
-export const note = (stage: string, notes: AgentState['notes'], because: string): StepOf<'state.note'> => ({
+export const note = (stage: string, notes: NoteWrites, because: string): StepOf<'state.note'> => ({
   id: `${stage}/state.note/${Object.keys(notes).join()}`,
   kind: 'state.note',
   patch: {},

@@ -2,10 +2,13 @@
  * Adds `instance_metadata` to a profile. The rule is a drop-in of its own, which systemd applies to a running unit when it
  * reloads. So it never restarts a server.
  */
+
 import { dirname } from 'node:path';
+import { serviceReport } from '../../cluster/reports/service.ts';
 import type { Profile, ProfileInput } from '../../engine/profile/profile.ts';
 import type { Facts } from '../../model/facts.ts';
 import { denyMetadata, type MetadataDecision, metadataDropIn } from '../../model/instance-metadata.ts';
+import { hasService } from '../../model/report.ts';
 import type { DesiredStage, FileWant } from '../../model/want.ts';
 import { textFile } from './desired-files.ts';
 
@@ -54,10 +57,9 @@ const withDropIn = (stage: DesiredStage, decision: MetadataDecision): DesiredSta
 const isNewService = (service: string, unit: string, { state, peers }: Facts, seen: Seen<object>): boolean =>
   seen.hasMetadataDropIn === true ||
   (state.loaded[unit] === undefined &&
-    peers.every(({ status }) => {
-      const published = status?.services[service];
-      return published === undefined || published['deniesMetadata'] === true;
-    }));
+    peers.every(
+      ({ status }) => !hasService(status, service) || serviceReport.anyAge(status, service).deniesMetadata,
+    ));
 
 export const withMetadataRules = <Options, Observed extends object>(
   profile: Profile<Options, Observed>,
@@ -114,7 +116,10 @@ export const withMetadataRules = <Options, Observed extends object>(
     publish: (input, seen, facts) => {
       const unit = rules.denies === undefined ? unitOf(input, seen) : undefined;
       const denies = unit !== undefined && deniesByDefault(input, facts, seen, unit);
-      return { ...profile.publish(input, seen, facts), ...(denies && { deniesMetadata: true }) };
+      return {
+        ...profile.publish(input, seen, facts),
+        ...(denies && serviceReport.write({ deniesMetadata: true })),
+      };
     },
     ...(leaves && {
       leaves: (input: Input) => {

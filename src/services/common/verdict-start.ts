@@ -1,6 +1,8 @@
 /** What the overview needs to see a restart or a crash between two checks. Pure. */
-import type { JsonObject } from '../../model/json.ts';
+
+import { serviceReport } from '../../cluster/reports/service.ts';
 import type { Reading } from '../../model/reading.ts';
+import type { Published } from '../../model/report.ts';
 import type { UnitState } from '../../model/units.ts';
 import type { CheckVerdict } from './check-verdict.ts';
 import { processVerdict } from './verdicts.ts';
@@ -12,7 +14,10 @@ export const processStartVerdict = (unit: Reading<UnitState>, name: string): Che
 });
 
 /** The crash count to publish. systemd counts only restarts after a crash, and resets the count at any other start. */
-export const crashesOf = (unit: Reading<UnitState>): JsonObject =>
+export const crashesOf = (unit: Reading<UnitState>): Published =>
   unit.kind === 'known' && unit.value.restarts > 0 && unit.value.startedAt !== undefined
-    ? { crashes: unit.value.restarts, startedAt: Math.round(unit.value.startedAt / 1_000) * 1_000 }
+    ? serviceReport.write({
+        crashes: unit.value.restarts,
+        startedAt: Math.round(unit.value.startedAt / 1_000) * 1_000,
+      })
     : {};

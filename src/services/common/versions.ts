@@ -1,4 +1,5 @@
 /** Compares a service's version across hosts, as the agents publish it in `version`. Pure. */
+import { serviceReport } from '../../cluster/reports/service.ts';
 import { isBefore } from '../../lib/version.ts';
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
@@ -19,12 +20,12 @@ export const versionsVerdict = (
   least?: MinimumVersion,
 ): CheckVerdict => {
   const say = defineCheck('versions', 'quorum', 'one version', 'that unreachable hosts run it too');
-  const self = { instance: lastKnown(identity)?.value.instance ?? 'this host', version: own as unknown };
+  const self = { instance: lastKnown(identity)?.value.instance ?? 'this host', version: own };
   const others = peers.map(({ instance, status }) => ({
     instance,
-    version: status?.services[service]?.['version'],
+    version: serviceReport.anyAge(status, service).version,
   }));
-  const reported = [self, ...others].filter(({ version }) => typeof version === 'string');
+  const reported = [self, ...others].filter(({ version }) => version !== undefined);
   const hosts = Map.groupBy(reported, ({ version }) => String(version));
   const versions = [...hosts.keys()].toSorted();
   if (versions.length === 0) return say('unknown', 'not reported', 'no host reports its version');

@@ -1,4 +1,5 @@
 /** The wants of one-time tasks. A file named after the task and the hash of its content says that it is done. Pure. */
+import { serviceReport } from '../../cluster/reports/service.ts';
 import { sha256 } from '../../lib/sha256.ts';
 import type { Facts } from '../../model/facts.ts';
 import { commandRule } from '../../model/instance-metadata.ts';
@@ -54,13 +55,13 @@ export const runnerFile = (input: Input): FileWant => ({
   lasting: true,
 });
 
-/** A dependency that holds data publishes a `dataId`, which changes when that data is recreated. It is null while unknown. */
+/** The `dataId` of each dependency that holds data. */
 const identitiesOf = (
   { service, config }: Input,
   { published }: Facts,
 ): readonly (readonly [string, Json])[] =>
   (config.services[service]?.dependsOn ?? []).flatMap((name) => {
-    const identity = published?.[name]?.['dataId'];
+    const identity = serviceReport.own({ published }, name).dataId;
     return identity === undefined ? [] : [[name, identity] as const];
   });
 

@@ -1,4 +1,5 @@
 /** The stage of a described service: software, then what it waits for, files, tasks, its unit, and its checks. Pure. */
+import { serviceReport } from '../../cluster/reports/service.ts';
 import type { Facts } from '../../model/facts.ts';
 import { unitNameOf } from '../../model/program.ts';
 import { lastKnown } from '../../model/reading.ts';
@@ -44,8 +45,8 @@ const forSecret = (input: Input, facts: Facts): Want | undefined => {
 /** A replicated database is up before its primary has set up the logins. Until then a running program keeps its previous URL. */
 const forLogins = ({ offers = [] }: Input, { published }: Facts): Want | undefined =>
   offers.flatMap(({ service }): readonly Want[] => {
-    const users = published?.[service]?.['pendingLogins'];
-    if (!Array.isArray(users) || users.length === 0) return [];
+    const users = serviceReport.own({ published }, service).pendingLogins;
+    if (users.length === 0) return [];
     const until = `${users.join(' and ')} can log in to ${service}`;
     const because = `its primary sets that up: see agent check ${service}, here and there`;
     return [{ ...waitFor('barrier', until, [service], because), idle: true }];

@@ -7,7 +7,7 @@ import { ProviderError } from '../../model/errors.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { Serving, Verdict } from '../../model/verdict.ts';
 import { timed } from '../common/check-verdict.ts';
-import { parseActivationNote } from '../common/replication/notes.ts';
+import { activationIn } from '../common/replication/notes.ts';
 import { recordedRole } from '../common/replication/recorded-role.ts';
 import { memberSql } from './accounts/client.ts';
 import { checkBackups } from './backup/check.ts';
@@ -21,7 +21,6 @@ import { bounded, isThrottled, observe, observedDialect } from './observe.ts';
 import type { DatadirState, Observed } from './observed.ts';
 import type { MysqlOptions } from './options.ts';
 import { delayOf, withoutDelay } from './readers/delay.ts';
-import { noteKeys } from './replication/desired/role-input.ts';
 import { notesOf } from './replication/durability.ts';
 import { findErrant } from './replication/errant.ts';
 import { evaluateServing, servingWhenFull } from './replication/serving.ts';
@@ -155,7 +154,7 @@ export const serving = async (
     return delayOf(input, base, server) === undefined ? now : { ...now, delayed: true };
   } catch (error) {
     if (!isThrottled(error)) throw error;
-    return servingWhenFull(role, parseActivationNote(base.state.notes[noteKeys.opening(input.service)]));
+    return servingWhenFull(role, activationIn(base.state, input.service));
   }
 };
 

@@ -13,6 +13,7 @@ import type { Files } from '../../host/files/port.ts';
 import type { CallContext } from '../../model/call.ts';
 import type { Guarded } from '../../model/lease.ts';
 import type { ActiveState } from '../../model/units.ts';
+import { openingNote } from '../common/replication/notes.ts';
 import { names } from './datadir/marker.ts';
 import { readMarker } from './datadir/observe-datadir.ts';
 import { isSamePlace, type Place, waitForPlace } from './desired/place.ts';
@@ -21,7 +22,6 @@ import { dialects } from './dialect/index.ts';
 import { reportsWritable } from './dialect/rows.ts';
 import { bounded, observedDialect } from './observe.ts';
 import type { MysqlOptions } from './options.ts';
-import { noteKeys } from './replication/desired/role-input.ts';
 
 /** The data directory and socket in the agent's files for this dialect; undefined if it has written none. */
 export const placeOf = async (
@@ -112,7 +112,8 @@ export const findUnconfigured = async (
     const existing = await existingServerIn(places, ports, ctx);
     const { unit, closing } = dialects[existing?.place.dialect ?? dialect];
     const start = existing?.start || 'unknown';
-    const note = (phase: string) => ({ epoch: 0, start, phase });
+    const { key, value } = openingNote('mysql');
+    const note = (phase: 'open' | 'closed') => value({ epoch: 0, start, phase });
     return {
       service: 'mysql',
       epoch: 0,
@@ -121,7 +122,7 @@ export const findUnconfigured = async (
       unit,
       socket,
       closing,
-      note: { key: noteKeys.opening('mysql'), instead: note('open'), value: note('closed') },
+      note: { key, instead: note('open'), value: note('closed') },
     };
   }
   return undefined;

@@ -2,9 +2,11 @@
 
 import { clusterPause } from '../../cluster/pause.ts';
 import type { Profile, ProfileInput } from '../../engine/profile/profile.ts';
+import type { ServerReport } from '../../failover/role/server-report.ts';
+import { serverReport } from '../../failover/role/server-report.ts';
 import type { Facts } from '../../model/facts.ts';
-import type { JsonObject } from '../../model/json.ts';
 import { known, lastKnown } from '../../model/reading.ts';
+import type { Published } from '../../model/report.ts';
 import { sourceKey } from '../../model/source.ts';
 import { upgradeUnit } from '../../model/upgrade.ts';
 import { actionAdvice } from '../common/replication/actions.ts';
@@ -28,6 +30,7 @@ import { lacksBaseline } from './datadir/desired/adoption.ts';
 import { publishBeginning } from './datadir/desired/beginning.ts';
 import { forgetStages } from './datadir/desired/removal.ts';
 import { rebuild } from './datadir/rebuild.ts';
+import { copiesReport } from './datadir/report.ts';
 import { withDeclared } from './declared/index.ts';
 import { desired, render } from './desired.ts';
 import type { Dialect } from './dialect/dialect.ts';
@@ -64,67 +67,68 @@ import { publishUpgrade } from './upgrade/state.ts';
  * What the other agents base decisions on: the server's identity, whether it is blank, its GTIDs, whether it has applied all
  * that it received, and whether it can give copies.
  */
-export const publish = (observed: Observed): JsonObject => {
-  const { dialect, datadir, server } = observed;
-  const marker = datadir.kind === 'known' ? datadir.value.marker : undefined;
-  const own = marker?.kind === 'ok' ? { server: marker.value.server, adopted: marker.value.adopted } : {};
-  const noCopies = dialect === 'mysql' ? noCloneBecause(observed) : undefined;
-  const reason = noCopies === undefined ? {} : { noCopies };
-  const rebuilds = observed.rebuilds === undefined ? {} : { rebuilds: true };
-  const size = observed.dataBytes === undefined ? {} : { dataBytes: observed.dataBytes };
-  // A server that joins from a backup needs the binary logs since that backup.
-  const made = observed.copy && lastKnown(observed.copy)?.value.progress?.joining?.made;
-  const lacks = made === undefined ? {} : { lacksSince: made };
-  const reported = {
-    dialect,
-    ...own,
-    givesCopies: givesCopies(observed),
-    ...reason,
-    ...rebuilds,
-    ...size,
-    ...lacks,
+export const publish = (observed: Observed): Published => {
+  const { dialect, datadir, server, blockers } = observed;
+  const read = datadir.kind === 'known' ? datadir.value.marker : undefined;
+  const marker = read?.kind === 'ok' ? read.value : undefined;
+  const always = {
+    ...serverReport.write({
+      dialect,
+      server: marker?.server,
+      adopted: marker?.adopted,
+      rebuilds: observed.rebuilds !== undefined || undefined,
+      dataBytes: observed.dataBytes,
+    }),
+    ...copiesReport.write({
+      givesCopies: givesCopies(observed),
+      noCopies: dialect === 'mysql' ? noCloneBecause(observed) : undefined,
+      lacksSince: observed.copy && lastKnown(observed.copy)?.value.progress?.joining?.made,
+    }),
   };
-  if (server.kind === 'unknown') return reported;
-  if (marker?.kind === 'ok' && lacksBaseline(marker.value, server.value)) return reported;
+  if (server.kind === 'unknown' || (marker !== undefined && lacksBaseline(marker, server.value)))
+    return always;
   const { blank, executed, readOnly, version, replication } = server.value;
-  const { watchedSince, blockers } = observed;
   return {
-    ...reported,
-    ...(watchedSince === undefined ? {} : { watchedSince }),
-    version,
-    blank,
-    executed,
-    readOnly,
-    replicatesFrom: replication?.host ?? null,
-    lagSeconds: replication?.lagSeconds ?? null,
-    received: receivedOf(server.value),
-    ...haltOf(server.value),
-    ...(blockers && {
-      blockers: { id: blockers.inquiry.id, found: blockers.found, behind: blockers.behind === true },
+    ...always,
+    ...copiesReport.write({ watchedSince: observed.watchedSince }),
+    ...serverReport.write({
+      version,
+      blank,
+      executed,
+      readOnly,
+      replicatesFrom: replication?.host ?? null,
+      lagSeconds: replication?.lagSeconds ?? null,
+      received: receivedOf(server.value),
+      ...haltOf(server.value),
+      blockers: blockers && {
+        id: blockers.inquiry.id,
+        found: blockers.found,
+        behind: blockers.behind === true,
+      },
     }),
   };
 };
 
 /** What the applier has left to do, once nothing more arrives. */
-const backlogOf = (dialect: Dialect, { executed, replication }: ServerState): JsonObject => {
+const backlogOf = (dialect: Dialect, { executed, replication }: ServerState): ServerReport['backlog'] => {
   if (replication?.io !== 'stopped' || replication.sql !== 'running' || replication.received !== 'pending')
-    return {};
+    return undefined;
   const { retrieved = '' } = replication;
   const gtids = gtidsOf(dialect).lacks(executed, retrieved)?.join(', ') ?? '';
   const transactionsLeft = dialect.behind(executed, retrieved) ?? 0;
-  return transactionsLeft === 0 ? {} : { backlog: { gtids, transactionsLeft } };
+  return transactionsLeft === 0 ? undefined : { gtids, transactionsLeft };
 };
 
 const publishDurability = (
   input: ProfileInput<MysqlOptions>,
   observed: Observed,
   facts: Facts,
-): JsonObject => {
+): Published => {
   const [marker, { server }] = [markerOf(observed), observed];
   if (marker === undefined || server.kind === 'unknown') return {};
   const dialect = dialects[observed.dialect];
   const durability = reportOf(input, facts, { dialect, marker, server: server.value });
-  return { durability, ...backlogOf(dialect, server.value) };
+  return serverReport.write({ durability, backlog: backlogOf(dialect, server.value) });
 };
 
 const serverProfile: Profile<MysqlOptions, Observed> = {
@@ -169,14 +173,14 @@ const serverProfile: Profile<MysqlOptions, Observed> = {
     ...publishLogins(input, observed, facts),
     ...publishTls(input, facts, observed),
     ...publishElection(input, facts, observed),
-    ...publishPassive(input, facts, lastKnown(observed.server)?.value),
+    ...serverReport.write(publishPassive(input, facts, lastKnown(observed.server)?.value)),
     ...publishEquipment(input.service, facts, observed.equipment, lastKnown(observed.server)?.value),
     ...publishSource(input.options, observed),
     ...publishRejoin(input, facts, observed),
     ...publishUpgrade(input.service, facts, observed, () => ({
       ...publish(observed),
       ...publishDurability(input, observed, facts),
-      ...publishPassive(input, facts, lastKnown(observed.server)?.value),
+      ...serverReport.write(publishPassive(input, facts, lastKnown(observed.server)?.value)),
     })),
     ...(input.options.backup && publishRewind(facts)),
     ...publishDelay(input, facts, lastKnown(observed.server)?.value),

@@ -1,25 +1,115 @@
-/** The keys of this service's notes in the agent's state. */
+/** What the agent notes about its MySQL or MariaDB server, besides its role. An empty note's condition has ended. Pure. */
 
-import { roleNotes } from '../common/replication/notes.ts';
-export const noteKeys = {
-  ...roleNotes,
-  following: (service: string): string => `${service}.following`,
-  astray: (service: string): string => `${service}.astray`,
-  errant: (service: string): string => `${service}.errant`,
-  stranded: (service: string): string => `${service}.stranded`,
-  renewal: (service: string): string => `${service}.renewal`,
-  rebuild: (service: string): string => `${service}.rebuild`,
-  logs: (service: string): string => `${service}.logs`,
-  /** The server started from a backup and has not caught up yet. */
-  joined: (service: string): string => `${service}.joined`,
-  /** The replica has stopped receiving, because the primary moves. */
-  drain: (service: string): string => `${service}.drain`,
-  /** The former primary's clients were disconnected. */
-  fenced: (service: string): string => `${service}.fenced`,
-  /** Since when the primary has had no connection left for a replica. */
-  lockedOut: (service: string): string => `${service}.locked-out`,
-  /** The replication account was changed on the primary alone. */
-  login: (service: string): string => `${service}.login`,
-  /** Since when this server is the delayed replica. */
-  delay: (service: string): string => `${service}.delay`,
-} as const;
+import * as z from 'zod';
+import { durabilityShape } from '../../failover/lossless/report.ts';
+import { field } from '../../model/fields.ts';
+import { declareNote } from '../../model/note.ts';
+import { epochFields } from '../common/replication/notes.ts';
+export const followingNote = declareNote(
+  '<service>.following',
+  "The server has replicated from the primary, so a later stop is an operator's",
+  {
+    epoch: field.number('of that primary'),
+    source: field.text('its address'),
+    credential: field.text('the tag of the replication login that was set'),
+    recovery: field.text('the newest recovery that found no successor, and was answered'),
+  },
+);
+
+export const astrayNote = declareNote(
+  '<service>.astray',
+  'Somebody has repointed the replica within an epoch',
+  {
+    epoch: field.number('in which that happened'),
+    source: field.text('where it replicates from, or `nobody`'),
+    boot: field.text("the id of the host's boot"),
+    since: field.number('when it was found, ms since boot'),
+  },
+);
+
+export const errantNote = declareNote('<service>.errant', 'The replica has errant transactions', {
+  gtids: field.list('their names'),
+  since: field.number('when they were first seen, Unix ms'),
+});
+
+export const strandedNote = declareNote(
+  '<service>.stranded',
+  'The agent is restarting replication that a recovery has stopped',
+  {
+    recovery: field.text('its UID'),
+  },
+);
+
+export const renewalNote = declareNote(
+  '<service>.renewal',
+  'The agent has stopped replication to set it up again',
+  {
+    epoch: field.number('in which it did'),
+  },
+);
+
+export const rebuildNote = declareNote(
+  '<service>.rebuild',
+  'The data was moved aside for a rebuild, and the new server has not caught up',
+  {
+    of: field.text('the identity of the old data'),
+    at: field.number('when, Unix ms'),
+    repairs: field.flag('it is a former primary that repairs itself'),
+  },
+);
+
+export const logsNote = declareNote('<service>.logs', 'What decides how long binary logs are kept', {
+  since: z
+    .record(z.string(), z.number())
+    .default({})
+    .describe('by member, since when it may lack writes, Unix ms'),
+  purged: z
+    .object({ next: z.string(), written: z.number(), at: z.number(), gone: z.number().exactOptional() })
+    .describe("the agent's last purge, or its last attempt"),
+});
+
+export const joinedNote = declareNote(
+  '<service>.joined',
+  'The server started from a backup, and has not caught up',
+  {
+    server: field.text('the identity of its data'),
+  },
+);
+
+export const drainNote = declareNote(
+  '<service>.drain',
+  'The replica has stopped receiving, because the primary moves',
+  {
+    ...epochFields('of that primary'),
+    resumes: field.boolean('the agent stopped the receiver, and starts it again if the primary stays'),
+    gtids: z
+      .string()
+      .exactOptional()
+      .describe('what it had received; from then on the relay log may be lost'),
+    witness: durabilityShape.shape.witness.describe('for what it could vouch then'),
+  },
+);
+
+export const fencedNote = declareNote('<service>.fenced', "The former primary's clients were disconnected", {
+  ...epochFields('which it held'),
+  gtids: z.string().exactOptional().describe('what it had executed at the first reading after that'),
+});
+
+export const lockedOutNote = declareNote('<service>.locked-out', 'No replica can connect to the primary', {
+  start: field.text("systemd's id of the server's start"),
+  since: field.number('when that began, ms since boot'),
+});
+
+export const localLoginNote = declareNote(
+  '<service>.login',
+  'The replication account of MySQL or MariaDB was changed on the primary alone',
+  {
+    tag: field.text("the user's name, and the tags of its passwords"),
+    requires: field.text('what it requires of a connection; absent is `none`'),
+  },
+);
+
+export const delayNote = declareNote('<service>.delay', 'The server is the delayed replica', {
+  server: field.text('the identity of its data'),
+  since: field.number('when it became that, Unix ms'),
+});

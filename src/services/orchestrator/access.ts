@@ -2,6 +2,7 @@
  * Finds the scheme and the login for this host's API and for the leader's. The two differ during a rolling restart, because
  * Orchestrator loads both only at its start.
  */
+import { raftReport } from '../../cluster/reports/raft.ts';
 import type { BaseFacts, ServicePorts } from '../../engine/profile/profile.ts';
 import type { Reading } from '../../model/reading.ts';
 import { type Api, isRefused, type RaftStatus } from './api.ts';
@@ -25,7 +26,7 @@ export const leaderPlace = (
 ): Place => {
   const { host } = leaderHost(raft);
   if (host === undefined || raft.kind === 'unknown') return ownPlace(tls);
-  const said = peers.find(({ address }) => address === host)?.status?.services[service]?.['https'];
+  const said = raftReport.anyAge(peers.find(({ address }) => address === host)?.status, service).https;
   const uri = URL.parse(raft.value.LeaderURI);
   const announced = uri?.hostname === host ? uri.protocol === 'https:' : undefined;
   if ((said ?? announced ?? tls?.loaded !== undefined) !== true) return { host };

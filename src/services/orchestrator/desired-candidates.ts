@@ -8,12 +8,14 @@
 
 import { quorumOf } from '../../cluster/members/digest.ts';
 import { joinersOf } from '../../cluster/voters/change-view.ts';
-import { serverIn } from '../../failover/role/voters.ts';
-import { isFields } from '../../lib/json.ts';
+import { serverIn } from '../../failover/role/server-report.ts';
 import type { SeenServer } from '../../model/arbiter.ts';
 import type { Facts } from '../../model/facts.ts';
+import { field } from '../../model/fields.ts';
+import { declareNote, isNoted } from '../../model/note.ts';
 import type { PeerStatus } from '../../model/peer.ts';
 import { lastKnown } from '../../model/reading.ts';
+import { isUnobserved } from '../../model/report.ts';
 import type { Voter } from '../../model/roles.ts';
 import { pauseInForce } from '../../model/state.ts';
 import type { Want } from '../../model/want.ts';
@@ -40,19 +42,23 @@ export interface CandidatesInput {
 export const unreachableMs = 30_000;
 export const refreshMs = 10 * 60_000;
 
-const noteKey = (service: string): string => `${service}.candidates`;
+export const candidatesNote = declareNote(
+  '<service>.candidates',
+  'By address, the servers that Orchestrator must not promote',
+  {
+    since: field.number('when the host became unfit, Unix ms'),
+    registered: field.number('when its rule was last registered, Unix ms'),
+  },
+);
 
-/** Kept per address: since when the host is unfit, and when its rule was last registered; in Unix ms. */
 interface Noted {
   readonly since: number;
   readonly registered?: number;
 }
 
 const notedOf = ({ facts, service }: CandidatesInput, host: string): Noted | undefined => {
-  const entry = facts.state.notes[noteKey(service)]?.[host];
-  if (!isFields(entry) || typeof entry['since'] !== 'number') return undefined;
-  const { since, registered } = entry;
-  return typeof registered === 'number' ? { since, registered } : { since };
+  const { since, registered } = candidatesNote(service).entry(facts.state, host);
+  return since === undefined ? undefined : { since, ...(registered !== undefined && { registered }) };
 };
 
 interface Unfit {
@@ -71,10 +77,10 @@ const reachesMajority = ({ facts, voters, self }: CandidatesInput): boolean => {
 
 /** An agent that answers but has never observed its services would not make a server writable. */
 const hasObserved = (status: PeerStatus | undefined): boolean => {
-  const reported = Object.values(status?.services ?? {});
+  const services = Object.keys(status?.services ?? {});
   return (
     status !== undefined &&
-    (reported.length === 0 || reported.some((fields) => Object.keys(fields).length > 0))
+    (services.length === 0 || services.some((service) => !isUnobserved(status, service)))
   );
 };
 
@@ -184,12 +190,12 @@ export const candidatesWants = (input: CandidatesInput): readonly Want[] => {
     .filter(({ address }) => isPlain(address.host))
     .map((server) => [server.address.host, outcomeOf(input, server)] as const);
   const noted = Object.fromEntries(
-    outcomes.flatMap(([host, { noted: one }]) => (one === undefined ? [] : [[host, { ...one }] as const])),
+    outcomes.flatMap(([host, { noted: one }]) => (one === undefined ? [] : [[host, one] as const])),
   );
-  const before = facts.state.notes[noteKey(service)] ?? {};
+  const notes = candidatesNote(service).writeEntries(noted);
   const because =
     'records which hosts must not be promoted, since when, and when that was registered in Orchestrator';
-  const noting = note(caller.stage, 'candidates', { notes: { [noteKey(service)]: noted } }, because);
+  const noting = note(caller.stage, 'candidates', { notes }, because);
   const wants = outcomes.flatMap(([, outcome]) => outcome.wants);
-  return [...wants, ...(JSON.stringify(noted) === JSON.stringify(before) ? [] : [evenPaused(noting)])];
+  return [...wants, ...(isNoted(facts.state, notes) ? [] : [evenPaused(noting)])];
 };

@@ -1,7 +1,10 @@
 /** Keeps raft's port, which has neither TLS nor a login, to Orchestrator's user on the members. Pure. */
+
 import { newestVoters } from '../../cluster/voters/listed.ts';
 import type { ProfileInput } from '../../engine/profile/profile.ts';
 import type { Facts } from '../../model/facts.ts';
+import { field } from '../../model/fields.ts';
+import { declareNote } from '../../model/note.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { DesiredStage, UnitWant, Want } from '../../model/want.ts';
 import { sideStage } from '../common/desired-stage.ts';
@@ -102,12 +105,16 @@ const removal: readonly Want[] = [
 /** Rules that somebody keeps flushing are loaded again no more often, ms. */
 const repairMs = 60_000;
 
+export const firewallNote = declareNote(unit, "The firewall of raft's port", {
+  repaired: field.number('when its rules were last loaded again, Unix ms'),
+});
+
 const repair = (stage: string, { at, state }: Facts, loaded: UnitWant): readonly Want[] => {
-  const last = Number(state.notes[unit]?.['repaired'] ?? 0);
+  const last = firewallNote().read(state).repaired ?? 0;
   if (state.loaded[unit] === undefined || Math.abs(at.wall - last) < repairMs) return [loaded];
   const why = "raft's port is open to other users, so the rules are gone";
   return [
-    note(stage, 'repair', { notes: { [unit]: { repaired: at.wall } } }, why),
+    note(stage, 'repair', { notes: firewallNote().write({ repaired: at.wall }) }, why),
     { ...loaded, again: { restart: 'free', restartBecause: loaded.restartBecause, because: why } },
   ];
 };

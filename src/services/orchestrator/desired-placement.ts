@@ -9,10 +9,13 @@
  * Asking the leader to yield does not guarantee who leads next. So the result is read back, and attempts are limited.
  */
 
+import * as z from 'zod';
+import { raftReport } from '../../cluster/reports/raft.ts';
 import { isGone } from '../../failover/role/voters.ts';
-import { isFields } from '../../lib/json.ts';
 import type { Facts } from '../../model/facts.ts';
-import type { Json, JsonObject } from '../../model/json.ts';
+import { field } from '../../model/fields.ts';
+import type { NoteOf } from '../../model/note.ts';
+import { declareNote } from '../../model/note.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { Voter } from '../../model/roles.ts';
 import { pauseInForce } from '../../model/state.ts';
@@ -47,27 +50,15 @@ export const unreachableMs = 20_000;
 export const yieldsAnHour = 3;
 const hourMs = 3_600_000;
 
-const noteKey = (service: string): string => `${service}.placement`;
+export const placementNote = declareNote('<service>.placement', "Moves of raft's leader", {
+  since: field.number('since when it has been on an unsuitable host, or the time of the last yield, Unix ms'),
+  yields: z
+    .array(z.number())
+    .default([])
+    .describe('when it was asked to yield within the last hour, Unix ms'),
+});
 
-interface Placement {
-  /** Since when the leader has been on an unsuitable host, or the time of the last yield; in Unix ms. */
-  readonly since?: number;
-  readonly yields: readonly number[];
-}
-
-const isTime = (value: Json | undefined): value is number => typeof value === 'number';
-
-const placementOf = (stored: JsonObject | undefined): Placement => {
-  const { since, yields } = stored ?? {};
-  const times = Array.isArray(yields) ? yields.filter(isTime) : [];
-  return isTime(since) ? { since, yields: times } : { yields: times };
-};
-
-/** What an agent publishes about its raft; JSON from another host. */
-const isInQuorum = (published: JsonObject | undefined): boolean => {
-  const raft = published?.['raft'];
-  return isFields(raft) && raft['quorum'] === true;
-};
+type Placement = NoteOf<typeof placementNote>;
 
 interface Misplaced {
   readonly because: string;
@@ -106,7 +97,8 @@ const target = (input: PlacementInput): Voter | undefined => {
     const apart = voter.address === primary ? 0 : 2;
     if (voter.address === self) return [{ voter, rank: apart + 1 }];
     const status = facts.peers.find((p) => p.instance === voter.instance)?.status;
-    if (status === undefined || status.paused === true || !isInQuorum(status.services[service])) return [];
+    if (status === undefined || status.paused === true || !raftReport.anyAge(status, service).raft?.quorum)
+      return [];
     return [{ voter, rank: apart + (status.governor?.well === true ? 1 : 0) }];
   });
   return able.toSorted((a, b) => b.rank - a.rank)[0]?.voter;
@@ -116,7 +108,7 @@ const noted = (
   { caller, service }: Pick<PlacementInput, 'caller' | 'service'>,
   placement: Placement,
   because: string,
-): Want => note(caller.stage, 'placement', { notes: { [noteKey(service)]: { ...placement } } }, because);
+): Want => note(caller.stage, 'placement', { notes: placementNote(service).write(placement) }, because);
 
 const move = (
   input: PlacementInput,
@@ -151,14 +143,14 @@ export const unsettled = (
   { caller, service, facts }: Pick<PlacementInput, 'caller' | 'service' | 'facts'>,
   because: string,
 ): readonly Want[] => {
-  const { since, ...rest } = placementOf(facts.state.notes[noteKey(service)]);
-  return since === undefined ? [] : [noted({ caller, service }, rest, because)];
+  const { since, yields } = placementNote(service).read(facts.state);
+  return since === undefined ? [] : [noted({ caller, service }, { since: undefined, yields }, because)];
 };
 
 /** Pure. For every voter's agent. */
 export const placementWants = (input: PlacementInput): readonly Want[] => {
   const { facts, service, steady } = input;
-  const before = placementOf(facts.state.notes[noteKey(service)]);
+  const before = placementNote(service).read(facts.state);
   const wrong = misplaced(input);
   const to = wrong && target(input);
   if (wrong === undefined || to === undefined)

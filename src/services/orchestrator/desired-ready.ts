@@ -55,10 +55,10 @@ const quorumWait = ({ facts, observed, entry, self }: Started, status: RaftStatu
 const noteFormed = ({ input, facts }: Started): readonly Want[] => {
   const incarnation = lastKnown(facts.members)?.value.incarnation;
   if (incarnation === undefined || hasFormed(input.service, facts)) return [];
-  const key = formedNote(input.service);
+  const { key, write } = formedNote(input.service);
   const because =
     'this host is part of the quorum for the first time: from now on restarts go one host at a time';
-  return [note(input.service, key, { notes: { [key]: { incarnation } } }, because)];
+  return [note(input.service, key, { notes: write({ incarnation }) }, because)];
 };
 
 /** Registers this host's server once Orchestrator can log in to it. A replica gets the account through replication. */

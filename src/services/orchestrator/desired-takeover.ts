@@ -3,8 +3,7 @@
  * docs/internals/protocol.md). The agent on the raft leader's host requests one graceful takeover per epoch. If that does not
  * help, it tells the operator what to do.
  */
-import { durabilityIn } from '../../failover/lossless/report.ts';
-import { serviceOf } from '../../failover/role/voters.ts';
+import { serverIn } from '../../failover/role/server-report.ts';
 import type { ArbiterView } from '../../model/arbiter.ts';
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
@@ -93,7 +92,7 @@ export const takeoverWants = (input: TakeoverInput): readonly Want[] => {
   const hears = isOwn || isAgentReachable(facts, primary.instance);
   // The agents are electing: a takeover would drop the relay logs that they rely on.
   const elects = facts.peers.some(({ status: reported }) => {
-    const { received } = durabilityIn(reported?.services[serviceOf(reported) ?? '']) ?? {};
+    const { received } = serverIn(reported?.services).durability ?? {};
     return reported?.ballot?.lost === primary.epoch && received?.epoch === primary.epoch && received.final;
   });
   const held = elects || input.paused || status?.paused === true || view.enabled !== true || !input.steady;

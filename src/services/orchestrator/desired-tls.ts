@@ -1,7 +1,11 @@
 /** Renders Orchestrator's TLS: its files, settings and unit lines, and what the other members are told. Pure. */
+
+import { raftReport } from '../../cluster/reports/raft.ts';
 import type { JsonObject } from '../../model/json.ts';
+import type { Published } from '../../model/report.ts';
 import type { FileWant } from '../../model/want.ts';
 import { rootFile } from '../common/wants.ts';
+import { sqlClientReport } from '../mysql/tls/published.ts';
 import type { Observed } from './observe.ts';
 import type { Tls } from './observe-tls.ts';
 import { loadedCopy, paths } from './paths.ts';
@@ -72,16 +76,18 @@ export const presentedBy = (observed: Observed): 'x509' | 'ssl' | 'none' => {
 };
 
 /** The servers wait for `sqlClient` before they change their authority, or require TLS. A stopped process holds nothing up. */
-export const publishTls = (observed: Observed): JsonObject => {
+export const publishTls = (observed: Observed): Published => {
   if (observed.tls === undefined || isBetweenRuns(observed)) return {};
   const { loaded } = observed.tls;
   const verifies = loaded?.verifies === true ? 'identity' : 'authority';
   return {
-    https: loaded !== undefined,
-    sqlClient: {
-      verifies: loaded?.logins === true ? verifies : 'none',
-      trusts: loaded?.trusts ?? [],
-      ...(loaded && { presents: loaded.certificate.id }),
-    },
+    ...raftReport.write({ https: loaded !== undefined }),
+    ...sqlClientReport.write({
+      sqlClient: {
+        verifies: loaded?.logins === true ? verifies : 'none',
+        trusts: loaded?.trusts ?? [],
+        ...(loaded && { presents: loaded.certificate.id }),
+      },
+    }),
   };
 };

@@ -3,7 +3,9 @@
 import type { ProfileInput } from '../../engine/profile/profile.ts';
 import { sha256 } from '../../lib/sha256.ts';
 import type { Facts } from '../../model/facts.ts';
+import { field } from '../../model/fields.ts';
 import type { JsonObject } from '../../model/json.ts';
+import { declareNote } from '../../model/note.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { UnitWant } from '../../model/want.ts';
 import { dropInText, type OrchestratorSecrets, secretTags } from './desired-files.ts';
@@ -40,14 +42,18 @@ export const fingerprints = (
   };
 };
 
-/** The key of the note that records that this host has been in the quorum of this incarnation. */
-export const formedNote = (service: string): string => `${service}.formed`;
+export const formedNote = declareNote('<service>.formed', "This host has been in raft's quorum", {
+  incarnation: field.text('in which it has'),
+});
 
 /** Whether this host was part of the quorum once, in the present incarnation. */
 export const hasFormed = (service: string, facts: Facts): boolean => {
-  const note = facts.state.notes[formedNote(service)];
+  const note = formedNote(service);
   const incarnation = lastKnown(facts.members)?.value.incarnation;
-  return note !== undefined && (incarnation === undefined || note['incarnation'] === incarnation);
+  return (
+    note.exists(facts.state) &&
+    (incarnation === undefined || note.read(facts.state).incarnation === incarnation)
+  );
 };
 
 export const unitWant = (

@@ -2,13 +2,14 @@
 
 import { isReader } from '../../cluster/readers.ts';
 import { highestClaim } from '../../cluster/record/epochs.ts';
+import { arbiterRewoundNote } from '../../cluster/reports/rewind.ts';
 import { decideVoters } from '../../cluster/voters/voters.ts';
 import type { ProfileInput } from '../../engine/profile/profile.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { JsonObject } from '../../model/json.ts';
 import { lastKnown } from '../../model/reading.ts';
 import { docPage } from '../../model/remedies.ts';
-import { notedRewind, rewindIn, rewindNotes } from '../../model/rewind.ts';
+import { rewindIn } from '../../model/rewind.ts';
 import type { Rewind, VotersEntry } from '../../model/roles.ts';
 import type { SampleHost } from '../../model/sample-host.ts';
 import { secretMatches } from '../../model/secret.ts';
@@ -291,7 +292,7 @@ const rewindWants = (
   rewind: Rewind,
 ): readonly Want[] => {
   const because = 'the cluster is rewound';
-  if (notedRewind(facts.state, 'arbiter')?.incarnation === rewind.incarnation)
+  if (arbiterRewoundNote().whole(facts.state)?.incarnation === rewind.incarnation)
     return [waitFor('barrier', 'the cluster has begun again', ['the database'], because)];
   const seen = waitFor('local', `${paths.unit} is seen stopped`, [paths.unit], because);
   if (unit.kind === 'unknown') return [seen];
@@ -304,7 +305,7 @@ const rewindWants = (
       kind: 'do',
       step: { id: `${service}/command.run/forget`, kind: 'command.run', argv, timeoutMs: 60_000, because },
     },
-    note(service, 'rewound', { notes: { [rewindNotes.arbiter]: rewind } }, because),
+    note(service, 'rewound', { notes: arbiterRewoundNote().write(rewind) }, because),
     seen,
   ];
 };

@@ -1,9 +1,12 @@
 /** Profile `orchestrator`: a raft group of Orchestrator nodes that watch the MySQL servers and fail them over. */
 
 import { isReader } from '../../cluster/readers.ts';
+import { raftReport } from '../../cluster/reports/raft.ts';
+import { serviceReport } from '../../cluster/reports/service.ts';
 import type { Profile } from '../../engine/profile/profile.ts';
-import type { JsonObject } from '../../model/json.ts';
 import { unknown } from '../../model/reading.ts';
+import type { Published } from '../../model/report.ts';
+import { clientLoginsReport } from '../mysql/accounts/published.ts';
 import { arbiter } from './arbiter.ts';
 import { check } from './check.ts';
 import { coordination } from './coordination.ts';
@@ -19,26 +22,29 @@ import { takeover } from './takeover.ts';
 import { contradictions, patternProblems } from './validate.ts';
 
 /** The state of raft as this host sees it, for the other agents. No secrets. */
-export const publish = (observed: Observed): JsonObject => {
+export const publish = (observed: Observed): Published => {
   const { raft, version, token } = observed;
   return {
-    version: version.kind === 'known' ? version.value : null,
-    token: token.kind === 'known' ? token.value : null,
-    orphans: ownOrphans(observed),
-    // Tells a new host that it can become a voter before its Auto Scaling group has it in service.
-    admitsLaunching: true,
+    ...serviceReport.write({ version: version.kind === 'known' ? version.value : null }),
     ...publishTls(observed),
-    logins: { presents: presentedBy(observed), current: observed.isCurrent === true },
-    raft:
-      raft.kind === 'unknown'
-        ? { known: false, because: raft.because }
-        : {
-            known: true,
-            state: raft.value.State,
-            leader: raft.value.Leader,
-            quorum: raft.value.IsPartOfQuorum && raft.value.Healthy,
-            peers: raft.value.Peers ?? [],
-          },
+    ...clientLoginsReport.write({
+      logins: { presents: presentedBy(observed), current: observed.isCurrent === true },
+    }),
+    ...raftReport.write({
+      token: token.kind === 'known' ? token.value : null,
+      orphans: ownOrphans(observed),
+      admitsLaunching: true,
+      raft:
+        raft.kind === 'unknown'
+          ? { known: false, because: raft.because }
+          : {
+              known: true,
+              state: raft.value.State,
+              leader: raft.value.Leader,
+              quorum: raft.value.IsPartOfQuorum && raft.value.Healthy,
+              peers: raft.value.Peers ?? [],
+            },
+    }),
   };
 };
 
@@ -62,7 +68,10 @@ export const orchestratorProfile: Profile<OrchestratorOptions, Observed> = {
   desired,
   publish: ({ config }, observed, facts) =>
     isReader(config, facts)
-      ? { ...publish({ ...observed, raft: unknown('this host is a read replica') }), spare: true }
+      ? {
+          ...publish({ ...observed, raft: unknown('this host is a read replica') }),
+          ...serviceReport.write({ spare: true }),
+        }
       : publish(observed),
   check,
   needs: {

@@ -3,8 +3,8 @@
  * longer the leader. Only the leader's agent can tell, by the process's token, and it publishes the list to the others. A
  * recovery stays orphaned, so an older list is still right. Pure.
  */
+import { raftReport } from '../../cluster/reports/raft.ts';
 import type { Facts } from '../../model/facts.ts';
-import type { Json } from '../../model/json.ts';
 import type { Recovery } from './api.ts';
 import type { Observed } from './observe.ts';
 import { raftLeader } from './raft-leader.ts';
@@ -26,9 +26,6 @@ export const ownOrphans = ({
     .map((r) => r.UID);
 };
 
-const texts = (value: Json | undefined): readonly string[] =>
-  Array.isArray(value) ? value.filter((one): one is string => typeof one === 'string') : [];
-
 /** The orphans found by this host, or published by the leader's agent. */
 export const orphansOf = (
   service: string,
@@ -36,8 +33,8 @@ export const orphansOf = (
   observed: Observed,
   leader: string,
 ): ReadonlySet<string> => {
-  const beside = peers.find((p) => p.address === leader)?.status?.services[service];
-  return new Set([...ownOrphans(observed), ...texts(beside?.['orphans'])]);
+  const beside = peers.find((p) => p.address === leader)?.status;
+  return new Set([...ownOrphans(observed), ...raftReport.anyAge(beside, service).orphans]);
 };
 
 /** Whether any agent that answers still reports the process that ran the recovery. It may still be moving servers. */
@@ -51,5 +48,5 @@ export const livesOn = (
     recoveries.kind === 'known'
       ? recoveries.value.find((r) => r.UID === uid)?.ProcessingNodeToken
       : undefined;
-  return peers.some((p) => token !== undefined && p.status?.services[service]?.['token'] === token);
+  return peers.some((p) => token !== undefined && raftReport.anyAge(p.status, service).token === token);
 };

@@ -1,7 +1,8 @@
 /** Decides which agents have a recent status, and which one stands in for the agent on the raft leader's host. */
-import { staleAfterMs } from '../../failover/role/voters.ts';
+
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
+import { staleAfterMs } from '../../model/report.ts';
 import type { Voter } from '../../model/roles.ts';
 
 export const isAgentReachable = ({ peers }: Pick<Facts, 'peers'>, instance: string): boolean => {

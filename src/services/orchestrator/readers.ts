@@ -2,8 +2,9 @@
  * Keeps Orchestrator and the read replicas apart. It does not watch them, so it neither waits for one in a recovery nor starts one that
  * an operator has stopped. Their hosts run no Orchestrator, and ask the raft leader's. Pure.
  */
-import * as z from 'zod';
+
 import { isReader } from '../../cluster/readers.ts';
+import { raftReport } from '../../cluster/reports/raft.ts';
 import { newestVoters } from '../../cluster/voters/listed.ts';
 import type { BaseFacts } from '../../engine/profile/profile.ts';
 import type { AgentConfig } from '../../model/config.ts';
@@ -20,19 +21,13 @@ export const readerAddresses = (config: AgentConfig, facts: BaseFacts): readonly
     .filter((address) => !voters.some((voter) => voter.address === address));
 };
 
-const leading = z.object({
-  state: z.literal('Leader'),
-  quorum: z.literal(true),
-  leader: z.string(),
-  peers: z.array(z.string()),
-});
-
 /** Raft as a follower would see it, from what the leader's agent publishes. */
 export const raftOfVoters = (service: string, { peers, at }: BaseFacts): Reading<RaftStatus> => {
-  const [raft] = peers.flatMap(
-    ({ status }) => leading.safeParse(status?.services[service]?.['raft']).data ?? [],
-  );
-  if (raft === undefined) return unknown("no voter's agent reports that its Orchestrator leads raft");
+  const raft = peers
+    .map(({ status }) => raftReport.anyAge(status, service).raft)
+    .find((one) => one?.state === 'Leader' && one.quorum);
+  if (raft?.leader === undefined || raft.peers === undefined)
+    return unknown("no voter's agent reports that its Orchestrator leads raft");
   const follower = { RaftBind: '', State: 'Follower', Healthy: true, IsPartOfQuorum: true, LeaderURI: '' };
   return known({ ...follower, Leader: raft.leader, Peers: raft.peers }, at);
 };

@@ -21,6 +21,7 @@ import {
   wholeFile,
   withoutSettings,
 } from './edits.ts';
+import { acceptedNote } from './notes.ts';
 import { type Disk, textsOf } from './observed.ts';
 import { type Input, tlsSettings } from './options.ts';
 import { type Binaries, placesOf } from './places.ts';
@@ -134,16 +135,16 @@ export const checkWants = (
   { bin, major }: Binaries,
   lines: Lines,
 ): readonly Want[] => {
-  const key = `${input.service}.accepted`;
+  const accepted = acceptedNote(input.service);
   const hash = hashOf([major, lines.settings]);
-  if (state.notes[key]?.hash === hash) return [];
+  if (accepted.read(state).hash === hash) return [];
   const { settings: folder, as } = placesOf(input);
   const file = candidateFile(input, lines);
   const { path, because } = file;
   const argv = [`${bin}/postgres`, '-D', folder, `--config-file=${path}`, '-C', 'port'];
   const id = `${stage}/command.run/settings`;
   const steps: readonly Step[] = [
-    note(stage, { [key]: { tried: hash } }, 'these settings are tried'),
+    note(stage, accepted.write({ tried: hash }), 'these settings are tried'),
     { ...file, id: `${stage}/file.write/${path}`, kind: 'file.write' },
     {
       id,
@@ -156,10 +157,10 @@ export const checkWants = (
       remedy: `correct services.${input.service}.options.settings`,
       because,
     },
-    note(stage, { [key]: { hash } }, 'PostgreSQL accepts these settings'),
+    note(stage, accepted.write({ hash }), 'PostgreSQL accepts these settings'),
   ];
   // A correction does not wait out the backoff of the mistake. These steps change nothing that the server reads.
-  const tried = state.notes[key]?.tried;
+  const tried = accepted.read(state).tried;
   const isCorrection = tried !== undefined && tried !== hash;
   return steps.map((step) => ({ kind: 'do', step: isCorrection ? { ...step, evenPaused: true } : step }));
 };

@@ -1,4 +1,5 @@
 /** Makes the application's user and database, keeps the password as the secret has it, and waits for a real login. Pure. */
+
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
 import { type Secret, scramVerifiers, secretTag, type Text, withDoubts } from '../../model/secret.ts';
@@ -7,6 +8,7 @@ import { note } from '../common/desired-steps.ts';
 import { refuse, waitFor } from '../common/wants.ts';
 import { uniqueOf } from './desired-data.ts';
 import { type Login, loginOf, loginProblem } from './login.ts';
+import { loginNote } from './notes.ts';
 import type { DataMarker, LoginAnswer } from './observed.ts';
 import { type Input, secretKeyOf, superuser } from './options.ts';
 import { type Binaries, placesOf } from './places.ts';
@@ -84,11 +86,9 @@ export const secretProblem = (
   return wrong(`key "${key}" in secret ${bundle?.name} cannot be used: ${problem}`, 'correct the secret');
 };
 
-export const loginNoteOf = (service: string): string => `${service}.login`;
-
 /** Whether the application's login was ever set up in this data. */
 export const hasServed = ({ service }: Input, { state }: Facts, { id }: DataMarker): boolean =>
-  state.notes[loginNoteOf(service)]?.data === id;
+  loginNote(service).read(state).data === id;
 
 interface Running {
   readonly binaries: Binaries;
@@ -106,9 +106,9 @@ export const loginWants = (
   const { service } = input;
   const { user, database, password } = login;
   const { unit, socket, port } = placesOf(input);
-  const key = loginNoteOf(service);
-  const last = facts.state.notes[key];
-  const hadDatabase = last?.data === marker.id && last.database === database;
+  const noted = loginNote(service);
+  const last = noted.read(facts.state);
+  const hadDatabase = last.data === marker.id && last.database === database;
   const isSet = hadDatabase && last.user === user && last.tag === secretTag(password);
   if (isSet && answer.kind === 'ok') return [];
   const until = `${user} can log in to ${database}`;
@@ -119,7 +119,7 @@ export const loginWants = (
   }
   const waiting = [waitFor('local', until, [unit], answer.said)];
   if (isSet && answer.kind !== 'password') return waiting;
-  const verifiers = scramVerifiers(password, uniqueOf(facts, key));
+  const verifiers = scramVerifiers(password, uniqueOf(facts, noted.key));
   const form = isSet ? (Number(last.form) + 1) % verifiers.length : 0;
   const verifier = verifiers[form];
   if (verifier === undefined || (isSet && form === 0 && Math.abs(facts.at.wall - Number(last.at)) < againMs))
@@ -128,7 +128,7 @@ export const loginWants = (
   const set = { data: marker.id, database, user, tag: secretTag(password), form, at: facts.at.wall };
   return [
     sqlWant(input, binaries, statements(login, verifier, !hadDatabase), because),
-    { kind: 'do', step: note(service, { [key]: set }, 'the login is set up') },
+    { kind: 'do', step: note(service, noted.write(set), 'the login is set up') },
     waitFor('local', until, [unit], 'it is tried again'),
   ];
 };

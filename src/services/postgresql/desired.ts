@@ -27,6 +27,7 @@ import {
 } from './desired-tls.ts';
 import { changedSettings, parseWritten } from './edits.ts';
 import { loginOf } from './login.ts';
+import { reloadedNote } from './notes.ts';
 import type { DataMarker, Disk, Observed } from './observed.ts';
 import type { Input } from './options.ts';
 import { account, type Binaries, placesOf } from './places.ts';
@@ -99,7 +100,7 @@ export const groundWants = (input: Input, { hasSocketFolder }: Disk): readonly W
 
 /** Reloads settings and certificate. Follows the disk, so that a reload is not lost when the agent exits between the two. */
 const reloadWants = ({ input, facts, observed, disk, binaries }: Own): readonly Want[] => {
-  const key = `${input.service}.reloaded`;
+  const reloaded = reloadedNote(input.service);
   const hash = hashOf(
     [
       disk.files.record.text,
@@ -107,7 +108,7 @@ const reloadWants = ({ input, facts, observed, disk, binaries }: Own): readonly 
       observed.cluster?.certificate?.trust,
     ].join(''),
   );
-  if (facts.state.notes[key]?.hash === hash) return [];
+  if (reloaded.read(facts.state).hash === hash) return [];
   const { data, as } = placesOf(input);
   const id = `${input.service}/command.run/reload`;
   const argv = [`${binaries.bin}/pg_ctl`, 'reload', '--silent', `--pgdata=${data}`];
@@ -117,7 +118,7 @@ const reloadWants = ({ input, facts, observed, disk, binaries }: Own): readonly 
       kind: 'do',
       step: { id, kind: 'command.run', argv, ...as, directory: '/', timeoutMs: 30_000, because },
     },
-    { kind: 'do', step: note(input.service, { [key]: { hash } }, 'the server has these settings') },
+    { kind: 'do', step: note(input.service, reloaded.write({ hash }), 'the server has these settings') },
   ];
 };
 

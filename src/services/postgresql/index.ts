@@ -1,8 +1,11 @@
 /** Profile `postgresql`: one server beside an application, with its database and its user. */
 
+import { serviceReport } from '../../cluster/reports/service.ts';
 import type { Profile } from '../../engine/profile/profile.ts';
 import { hasPeers } from '../../model/config.ts';
+import { field } from '../../model/fields.ts';
 import { lastKnown } from '../../model/reading.ts';
+import { declareReport } from '../../model/report.ts';
 import { timed } from '../common/check-verdict.ts';
 import { programFiles } from '../common/desired-program.ts';
 import { tlsSecretKeys } from '../common/tls-option.ts';
@@ -22,6 +25,10 @@ import { binFolders, placesOf } from './places.ts';
 import { linesOf } from './settings.ts';
 import { sqlClient } from './sql-client.ts';
 import { verdicts } from './verdicts.ts';
+
+export const singleServerReport = declareReport('A single PostgreSQL server', {
+  version: field.number('the major version of its data'),
+});
 
 const server: Profile<PostgresqlOptions, Observed> = {
   name: 'postgresql',
@@ -44,8 +51,8 @@ const server: Profile<PostgresqlOptions, Observed> = {
   observe,
   desired,
   publish: (_, { disk, login }) => ({
-    version: lastKnown(disk)?.value.major ?? null,
-    dataId: login?.dataId ?? null,
+    ...singleServerReport.write({ version: lastKnown(disk)?.value.major ?? null }),
+    ...serviceReport.write({ dataId: login?.dataId ?? null }),
   }),
   check: (input, base, ports, ctx) =>
     timed(input.service, async () => [

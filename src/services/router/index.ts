@@ -1,5 +1,6 @@
 /** Profile `router`: HAProxy, with one port for a cluster's primary and one for its replicas. */
 
+import { serviceReport } from '../../cluster/reports/service.ts';
 import type { Profile } from '../../engine/profile/profile.ts';
 import { timed } from '../common/check-verdict.ts';
 import { desired, filesOf } from './desired.ts';
@@ -17,7 +18,7 @@ export const routerProfile: Profile<RouterOptions, Observed> = {
   render: filesOf,
   observe,
   desired,
-  publish: () => ({ onlyRoutes: true }),
+  publish: () => serviceReport.write({ onlyRoutes: true }),
   check: (input, base, ports, ctx, seen) =>
     timed(input.service, async () => verdictsOf(input, seen ?? (await observe(input, base, ports, ctx)))),
   listens: ({ options }) => [options.primary_port, options.replica_port, options.health_port],

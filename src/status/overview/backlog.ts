@@ -1,6 +1,6 @@
 /** What a replica has received from a former primary and not applied yet, and about how long that will take. Pure. */
-import { durabilityIn } from '../../failover/lossless/report.ts';
-import { isFields } from '../../lib/json.ts';
+import type { ServerReport } from '../../failover/role/server-report.ts';
+import { serverReport } from '../../failover/role/server-report.ts';
 import { showDuration } from '../../lib/quantity.ts';
 import { counted } from '../../lib/style.ts';
 import type { Host } from './input.ts';
@@ -18,23 +18,21 @@ const roughly = (seconds: number): string => {
   return showDuration(Math.ceil(seconds / step) * step * 1_000);
 };
 
-const paceText = ({ secondsLeft, stillSeconds }: { readonly [name: string]: unknown }): string => {
-  if (typeof stillSeconds === 'number') return `none applied for ${showDuration(stillSeconds * 1_000)}`;
-  return typeof secondsLeft === 'number' ? `about ${roughly(secondsLeft)}` : 'no estimate yet';
+const paceText = ({ secondsLeft, stillSeconds }: NonNullable<ServerReport['backlog']>): string => {
+  if (stillSeconds !== undefined) return `none applied for ${showDuration(stillSeconds * 1_000)}`;
+  return secondsLeft === undefined ? 'no estimate yet' : `about ${roughly(secondsLeft)}`;
 };
 
 /** A replica's backlog after a failover. Undefined if an operator has only stopped its receiver under a writable primary. */
 export const backlogOf = ({ status }: Host, primary: Host, service: string): Backlog | undefined => {
-  const published = status?.services[service];
-  const backlog = published?.['backlog'];
-  if (!isFields(backlog)) return undefined;
-  const stays =
-    primary.status?.serving?.primary === true && published?.['replicatesFrom'] === primary.member.address;
-  if (stays && durabilityIn(published)?.received?.final !== true) return undefined;
-  const count = backlog['transactionsLeft'];
-  const amount = typeof count === 'number' ? counted(count, 'transaction') : 'transactions';
+  const { backlog, replicatesFrom, durability } = serverReport.anyAge(status, service);
+  if (backlog === undefined) return undefined;
+  const stays = primary.status?.serving?.primary === true && replicatesFrom === primary.member.address;
+  if (stays && durability?.received?.final !== true) return undefined;
+  const count = backlog.transactionsLeft;
+  const amount = count === undefined ? 'transactions' : counted(count, 'transaction');
   const pace = paceText(backlog);
-  return { what: `${String(backlog['gtids'])}, ${pace}`, left: `${amount} left, ${pace}` };
+  return { what: `${backlog.gtids}, ${pace}`, left: `${amount} left, ${pace}` };
 };
 
 /** For the cluster's sentence, while no server takes writes. */

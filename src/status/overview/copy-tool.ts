@@ -1,4 +1,5 @@
 /** Hosts that could not install the tool for copies. They serve and fail over without it, so that is a remark and no problem. Pure. */
+import { serverReport } from '../../failover/role/server-report.ts';
 import type { HealthSummary } from '../../model/peer.ts';
 import type { Host, OwnDetails } from './input.ts';
 
@@ -6,7 +7,11 @@ type Stage = Pick<HealthSummary['stages'][number], 'name' | 'result'>;
 
 export const lacksCopyTool = ({ services }: Host, { name, result }: Stage): boolean => {
   const [service = '', part] = name.split('/');
-  return result === 'failed' && part === 'copies' && services[service]?.['dialect'] === 'mariadb';
+  return (
+    result === 'failed' &&
+    part === 'copies' &&
+    serverReport.anyAge({ services }, service).dialect === 'mariadb'
+  );
 };
 
 export const copyToolRemarks = (hosts: readonly Host[], { stages }: OwnDetails): readonly string[] => {

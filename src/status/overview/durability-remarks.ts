@@ -1,8 +1,10 @@
 /** Remarks on a durability that is not the one in force: what the change waits for, and what a cluster could have. Pure. */
+
 import { acknowledgersOf, type Reports } from '../../failover/drill/acknowledgers.ts';
 import { reasonsOf } from '../../failover/drill/lossless.ts';
 import { type Durability, isNewCluster, leastVoters } from '../../failover/lossless/origin.ts';
-import { type DurabilityReport, durabilityIn } from '../../failover/lossless/report.ts';
+import type { DurabilityReport } from '../../failover/lossless/report.ts';
+import { serverReport } from '../../failover/role/server-report.ts';
 import type { DrillSettings } from '../../model/drill.ts';
 import { docPage } from '../../model/remedies.ts';
 import type { Host } from './input.ts';
@@ -18,7 +20,7 @@ export interface DurabilityInput {
 }
 
 export const reportOf = ({ status }: Host, service: string): DurabilityReport | undefined =>
-  durabilityIn(status?.services[service]);
+  serverReport.anyAge(status, service).durability;
 
 /** The names of the voters that meet the condition; empty if none does. */
 const those = (

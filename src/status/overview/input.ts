@@ -1,13 +1,14 @@
 /** What an overview is made from, and each host as it is known from that. Pure. */
 
 import { type Named, namesOf } from '../../cluster/members/names.ts';
+import { raftReport } from '../../cluster/reports/raft.ts';
+import { serviceReport } from '../../cluster/reports/service.ts';
+import { zookeeperReport } from '../../cluster/reports/zookeeper.ts';
 import type { DrillInput } from '../../failover/drill/case.ts';
 import { statusesOf } from '../../failover/switchover/snapshot.ts';
-import { isFields } from '../../lib/json.ts';
 import type { AgentConfig } from '../../model/config.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { ServiceRecords } from '../../model/footprint.ts';
-import type { JsonObject } from '../../model/json.ts';
 import type { Member } from '../../model/membership.ts';
 import type { Overview, OverviewMember, OverviewPart, Problem } from '../../model/overview.ts';
 import type { PeerStatus, Reasons } from '../../model/peer.ts';
@@ -134,10 +135,12 @@ export const hostsOf = (known: Known): readonly Host[] => {
 };
 
 /** A service that elects a leader publishes its `raft.state` or its `mode`. */
-const roleOf = (service: string, { raft, mode, spare }: JsonObject): string => {
-  if (spare === true) return `${service} spare`;
-  if (isFields(raft) && typeof raft['state'] === 'string') return `raft ${raft['state'].toLowerCase()}`;
-  return typeof mode === 'string' ? `${service} ${mode}` : service;
+const roleOf = (host: Host, service: string): string => {
+  if (serviceReport.anyAge(host, service).spare) return `${service} spare`;
+  const { raft } = raftReport.anyAge(host, service);
+  if (raft?.state !== undefined) return `raft ${raft.state.toLowerCase()}`;
+  const { mode } = zookeeperReport.anyAge(host, service);
+  return mode === undefined ? service : `${service} ${mode}`;
 };
 
 /** Without what a build appends: `10.11.6-MariaDB-0+deb12u1-log` is `10.11.6-MariaDB`. `17 (17.2)` is `17.2`. */
@@ -145,12 +148,12 @@ const shortVersion = (version: string): string =>
   /^(?:\d+ \()?(\d[\d.]*(?:-MariaDB)?)/.exec(version)?.[1] ?? version;
 
 /** The services of a host with their roles. An unreachable host's last role is not shown, as it may have changed. */
-export const partsOf = ({ services, status }: Host): readonly OverviewPart[] =>
-  Object.entries(services).map(([service, published]) => ({
-    service,
-    role: status === undefined ? service : roleOf(service, published),
-    ...(typeof published['version'] === 'string' ? { version: shortVersion(published['version']) } : {}),
-  }));
+export const partsOf = (host: Host): readonly OverviewPart[] =>
+  Object.keys(host.services).map((service) => {
+    const { version } = serviceReport.anyAge(host, service);
+    const role = host.status === undefined ? service : roleOf(host, service);
+    return { service, role, ...(version !== undefined && { version: shortVersion(version) }) };
+  });
 
 /** `agent explain`, or `on orders-2: agent explain`. The host comes first: after the command it would be typed as arguments. */
 export const onHost = (command: string, { self, name }: Pick<Host, 'self' | 'name'>): string =>

@@ -1,9 +1,10 @@
 /** The problems that any host can have, in its agent, its stages, its checks. Pure. */
 
-import { staleAfterMs } from '../../failover/role/voters.ts';
+import { serverReport } from '../../failover/role/server-report.ts';
 import type { OverviewMember, Problem } from '../../model/overview.ts';
 import type { FailingCheck, HealthSummary, PeerStatus, Reasons } from '../../model/peer.ts';
 import { docPage } from '../../model/remedies.ts';
+import { staleAfterMs } from '../../model/report.ts';
 import { type Finding, on, type ProblemKind } from './causes.ts';
 import { lacksCopyTool } from './copy-tool.ts';
 import { type Host, type OwnDetails, onHost, problemOf, reasonsAt } from './input.ts';
@@ -148,7 +149,9 @@ const warnings: ReadonlyMap<string, string> = new Map([
 
 /** A described service may call its checks anything. */
 const warningOf = ({ services }: Host, { service, check, outcome }: FailingCheck): string | undefined =>
-  outcome === 'degraded' && services[service]?.['server'] !== undefined ? warnings.get(check) : undefined;
+  outcome === 'degraded' && serverReport.anyAge({ services }, service).server !== undefined
+    ? warnings.get(check)
+    : undefined;
 
 const noteOfCheck = (check: FailingCheck): string =>
   check.check === 'disk'

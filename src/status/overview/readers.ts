@@ -1,5 +1,7 @@
 /** How the read replicas and the delayed one are shown among the servers. Pure. */
-import { publishedIn } from '../../failover/role/voters.ts';
+
+import { serviceReport } from '../../cluster/reports/service.ts';
+import { serverReport } from '../../failover/role/server-report.ts';
 import { showDuration } from '../../lib/quantity.ts';
 import { findingOf } from './server-problems.ts';
 import type { Server } from './servers.ts';
@@ -22,18 +24,21 @@ const turning = (server: Server, service: string): Server => {
 
 /** For a replica that is no voter. `primary`: its address. */
 export const asReader = (server: Server, service: string, primary: string | undefined): Server => {
-  const { services } = server.host;
-  const { passive, delaySeconds, replicatesFrom = primary } = publishedIn(services[service]);
+  const {
+    passive,
+    delaySeconds,
+    halted,
+    replicatesFrom = primary,
+  } = serverReport.anyAge(server.host, service);
   if (passive === undefined) return server;
   const role =
     delaySeconds === undefined ? 'read replica' : `delayed replica (${showDuration(delaySeconds * 1_000)})`;
   const parts = (server.row.parts ?? [])
-    .filter((part) => services[part.service]?.['spare'] !== true)
+    .filter((part) => !serviceReport.anyAge(server.host, part.service).spare)
     .map((part) => (part.service === service ? { ...part, role } : part));
   const row = { ...server.row, parts, readReplica: true } as const;
   if (delaySeconds === undefined) return { ...server, row };
   const delayed = { ...server, row: { ...row, delaySeconds } };
-  const turns =
-    row.state === 'stopped' && replicatesFrom !== primary && services[service]?.['halted'] === undefined;
+  const turns = row.state === 'stopped' && replicatesFrom !== primary && halted === undefined;
   return turns ? turning(delayed, service) : delayed;
 };

@@ -1,15 +1,14 @@
 /** What can be wrong with a database server, what would explain it, and the command that fixes it. Pure. */
+
 import { lacksData } from '../../failover/drill/acknowledgers.ts';
-import { durabilityIn } from '../../failover/lossless/report.ts';
-import { publishedBy } from '../../failover/role/voters.ts';
+import { serverReport } from '../../failover/role/server-report.ts';
 import type { Problem } from '../../model/overview.ts';
 import { type Backlog, backlogOf } from './backlog.ts';
 import { type Cause, type Finding, on, type ProblemKind } from './causes.ts';
 import { type Host, type OverviewInput, onHost, problemOf, reasonsAt } from './input.ts';
 import { detailOf } from './problems.ts';
 
-export const publishedByHost = ({ status }: Host, service: string) =>
-  publishedBy(status && { ...status, status }, service);
+export const publishedByHost = ({ status }: Host, service: string) => serverReport.anyAge(status, service);
 
 /** Whether the server does not answer: by the live poll, or else by its agent's last published status. */
 export const isDown = (host: Host, service: string): boolean =>
@@ -81,13 +80,13 @@ export const misplaced = (host: Host, service: string, state: string, because: s
 
 /** A server that is receiving its data, and needs no operator. */
 export const filling = (host: Host, service: string): ServerProblem | undefined => {
-  const { rejoins, rebuilds, passive } = host.services[service] ?? {};
+  const { rejoins, rebuilds, passive } = serverReport.anyAge(host, service);
   const problem = (
     state: string,
     because: string,
     remedy = onHost('agent explain', host),
   ): ServerProblem => ({ ...down(host, service), state, severity: 'degraded', because, remedy });
-  if (rejoins === true)
+  if (rejoins)
     return problem(
       'rejoining',
       passive !== undefined
@@ -95,7 +94,7 @@ export const filling = (host: Host, service: string): ServerProblem | undefined 
         : 'this former primary is rejoining: it undoes the transactions that no replica acknowledged, then replicates',
       'agent status --watch # no action is needed',
     );
-  if (rebuilds === true) return problem('rebuilding', 'it is being rebuilt');
+  if (rebuilds) return problem('rebuilding', 'it is being rebuilt');
   return lacksData(publishedByHost(host, service)) ? problem('joining', 'it waits for its data') : undefined;
 };
 
@@ -121,7 +120,7 @@ export const errant = (host: Host, service: string, { details }: OverviewInput):
 /** The agent leaves alone what a person has stopped. Agents of earlier releases do not tell why replication stands still. */
 const restartOf = (host: Host, service: string, { failover, database }: OverviewInput): string => {
   // The poll of the server is current, while the published status may be a cycle old.
-  const halted = host.status?.serving?.halted ?? host.services[service]?.halted;
+  const halted = host.status?.serving?.halted ?? serverReport.anyAge(host, service).halted;
   const { client } = failover.settings;
   if (halted === 'broken')
     return `${onHost('agent rebuild --yes', host)} # agent explain shows the error, if you would rather fix that`;
@@ -138,7 +137,7 @@ const restartOf = (host: Host, service: string, { failover, database }: Overview
 const isInFailover = (host: Host, primary: Host, service: string): boolean => {
   const source = publishedByHost(host, service).replicatesFrom ?? primary.member.address;
   const writes = primary.status?.serving?.primary ?? publishedByHost(primary, service).readOnly === false;
-  const isDrained = durabilityIn(host.status?.services[service])?.received?.final === true;
+  const isDrained = serverReport.anyAge(host.status, service).durability?.received?.final === true;
   return !writes || isDrained || source !== primary.member.address;
 };
 

@@ -1,15 +1,11 @@
 /** What the overview says of a standby's source. Pure. */
-import { isFields } from '../../lib/json.ts';
+import { serverReport } from '../../failover/role/server-report.ts';
 import type { Overview } from '../../model/overview.ts';
 import type { SourceStatus } from '../../model/source.ts';
 import type { Host } from './input.ts';
 
-export const sourceOf = (primary: Host | undefined, service: string): SourceStatus | undefined => {
-  const source = primary?.status?.services[service]?.['source'];
-  if (!isFields(source)) return undefined;
-  const numbers = ['lagSeconds', 'seenAt', 'missing'].filter((name) => typeof source[name] === 'number');
-  return { ...Object.fromEntries(numbers.map((name) => [name, source[name]])), host: String(source['host']) };
-};
+export const sourceOf = (primary: Host | undefined, service: string): SourceStatus | undefined =>
+  serverReport.anyAge(primary?.status, service).source;
 
 export const followingText = ({ host, lagSeconds }: SourceStatus): string =>
   `is read-only and ${lagSeconds === undefined ? `receives nothing from ${host}` : `follows ${host} (${lagSeconds} s behind)`}`;
@@ -20,7 +16,7 @@ export const standbyOf = (
   service: string,
 ): Pick<Overview, 'source' | 'withoutSource'> => {
   const source = sourceOf(primary, service);
-  const without = hosts.filter(({ status }) => status?.services[service]?.['hasSource'] !== true);
+  const without = hosts.filter(({ status }) => !serverReport.anyAge(status, service).hasSource);
   return {
     ...(source && { source }),
     ...(without.length < hosts.length && { withoutSource: without.map(({ name }) => name) }),
@@ -28,8 +24,8 @@ export const standbyOf = (
 };
 
 export const sourceRemarks = (primary: Host | undefined, service: string): readonly string[] => {
-  const { hasSource, readOnly, source } = primary?.status?.services[service] ?? {};
-  return hasSource === true && readOnly === false && source === undefined
+  const { hasSource, readOnly, source } = serverReport.anyAge(primary?.status, service);
+  return hasSource && readOnly === false && source === undefined
     ? [
         'The cluster is writable, and does not follow its source. Remove that option, unless agent cutover --demote is next.',
       ]

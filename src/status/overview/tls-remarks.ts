@@ -1,9 +1,10 @@
 /** Tells a cluster without TLS that it could have it, unless its configuration has made a choice. Pure. */
+import { serverReport } from '../../failover/role/server-report.ts';
 import { docPage, reloadAgent } from '../../model/remedies.ts';
 import type { Host } from './input.ts';
 
 const isUnset = ({ status }: Host): boolean =>
-  Object.values(status?.services ?? {}).some((one) => one['tlsUnset'] === true);
+  serverReport.ofEach(status?.services).some(({ tlsUnset }) => tlsUnset);
 
 export const tlsRemarks = (hosts: readonly Host[]): readonly string[] =>
   hosts.some((host) => host.self && isUnset(host))

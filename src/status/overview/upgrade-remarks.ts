@@ -1,11 +1,12 @@
 /** The remark on an upgrade of the servers that has not ended. Pure. */
+
 import { upgradeClusterOf } from '../../failover/upgrade/cluster.ts';
-import { upgradeIn } from '../../failover/upgrade/order.ts';
+import { upgradeStatusReport } from '../../failover/upgrade/order.ts';
 import { upgradeReport, upgradeSentence } from '../../failover/upgrade/report.ts';
 import type { OverviewInput } from './input.ts';
 
 export const upgradeRemarks = ({ facts, own }: OverviewInput, service: string): readonly string[] => {
-  const order = upgradeIn(own.services[service])?.order;
+  const order = upgradeStatusReport.anyAge(own, service).upgrade?.order;
   const cluster = order?.ended === false ? upgradeClusterOf(facts, service, own) : undefined;
   return cluster === undefined ? [] : [upgradeSentence(upgradeReport(order, cluster))];
 };

@@ -1,6 +1,8 @@
 /** Where the secret is, and which of its values each member has applied: `agent keys`. It has no value itself. Pure. */
+
 import { countedMembers } from '../../cluster/members/digest.ts';
 import type { HostNames } from '../../cluster/members/names.ts';
+import { serviceReport } from '../../cluster/reports/service.ts';
 import { newestVoters } from '../../cluster/voters/listed.ts';
 import type { BoundService } from '../../engine/profile/bind.ts';
 import { columns } from '../../lib/columns.ts';
@@ -76,16 +78,15 @@ const membersOf = (input: KeysInput): readonly MemberKeys[] => {
 export const keysReport = (input: KeysInput): KeysReport => {
   const { facts, config, services } = input;
   const [bundle, region] = [lastKnown(facts.secrets)?.value, lastKnown(facts.identity)?.value.region];
-  const published = (field: string) =>
-    Object.values(input.own.services).flatMap((one) => [one[field] ?? []].flat().map(String));
-  const userKeys = published('userKeys');
+  const reports = serviceReport.ofEach(input.own.services);
+  const userKeys = reports.flatMap((report) => report.userKeys);
   return {
     schema: 'hostkeel/keys/1',
     secret: { ...config.secrets, ...(region === undefined ? {} : { region }) },
     weak: bundle?.weak ?? [],
     passwords: services
       .flatMap(({ profile, secretKeys = [] }) => (profile === 'postgresql' ? secretKeys.slice(0, 1) : []))
-      .concat(published('passwordKeys')),
+      .concat(reports.flatMap((report) => report.passwordKeys)),
     ...(userKeys.length > 0 && { userKeys }),
     repository: Object.values(config.services).some(
       ({ profile, options }) => profile === 'postgresql' && options['backup'] !== undefined,

@@ -1,5 +1,5 @@
 /** Questions to a server, and statements that it is expected to refuse. */
-import { briefSyntaxError } from '../../backup/servers/upgrade.ts';
+import { briefSyntaxError } from '../../backup/mysql/servers/upgrade.ts';
 import type { Sql } from '../../host/sql/port.ts';
 
 /** The numbers of all errors that a server sends to clients. */

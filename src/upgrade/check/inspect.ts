@@ -3,7 +3,7 @@
  * words or plugins for each release. The live server is only read.
  */
 
-import { literal, quoted } from '../../backup/table/definition.ts';
+import { literal, quoted } from '../../backup/mysql/table/definition.ts';
 import { nativePasswordRemedy } from '../logins.ts';
 import type { Asked } from './ask.ts';
 import type { Finding } from './report.ts';

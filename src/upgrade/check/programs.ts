@@ -1,5 +1,5 @@
 /** Unpacks another version's packages into a directory. None is installed, and none of their scripts runs. */
-import { runTool } from '../../backup/servers/tool.ts';
+import { runTool } from '../../backup/runner/tool.ts';
 import { OperatorError } from '../../model/errors.ts';
 import { type ServerRelease, usesDpkg } from '../packages.ts';
 

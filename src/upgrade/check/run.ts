@@ -1,17 +1,18 @@
 /** `agent upgrade --check`: rehearses an upgrade on a restored backup, beside the live server. */
+
 import { randomBytes } from 'node:crypto';
 import { join, resolve } from 'node:path';
-import { binlogCatalog } from '../../backup/binlogs/catalog.ts';
-import { replayLogs } from '../../backup/binlogs/replay.ts';
-import { markOf } from '../../backup/full/id.ts';
-import { kindOf, type RestoreOptions } from '../../backup/full/restore.ts';
-import { checkRoom, type Room } from '../../backup/full/room.ts';
-import { removeVerifyLeftovers, withRestored } from '../../backup/full/verify.ts';
-import { type RestoreContext, withChosenBackup } from '../../backup/jobs/restore.ts';
-import type { BackupOptions } from '../../backup/jobs/target.ts';
-import { checkTables } from '../../backup/servers/check-tables.ts';
-import { leftoversIn, makeDirectoryFor } from '../../backup/servers/scratch.ts';
-import { shutDown } from '../../backup/servers/upgrade.ts';
+import type { BackupOptions } from '../../backup/backups.ts';
+import { binlogCatalog } from '../../backup/mysql/binlogs/catalog.ts';
+import { replayLogs } from '../../backup/mysql/binlogs/replay.ts';
+import { markOf } from '../../backup/mysql/full/id.ts';
+import { kindOf, type RestoreOptions } from '../../backup/mysql/full/restore.ts';
+import { checkRoom, type Room } from '../../backup/mysql/full/room.ts';
+import { removeVerifyLeftovers, withRestored } from '../../backup/mysql/full/verify.ts';
+import { type RestoreContext, withChosenBackup } from '../../backup/mysql/jobs/restore.ts';
+import { checkTables } from '../../backup/mysql/servers/check-tables.ts';
+import { shutDown } from '../../backup/mysql/servers/upgrade.ts';
+import { leftoversIn, makeDirectoryFor } from '../../backup/runner/scratch.ts';
 import { openAgent } from '../../daemon/wiring/open.ts';
 import { mkdir, rm } from '../../host/files/guarded.ts';
 import { runChild } from '../../host/processes/child.ts';

@@ -1,14 +1,17 @@
 /** An SSM that is behind for as long as it likes: no writer keeps its lease by it (the lease rule in docs/internals/protocol.md). */
+
 import { expect, it } from 'vitest';
 import { decodeRecord, encode } from '../../../src/cluster/record/entries.ts';
 import { requestRenewal } from '../../../src/failover/guard/renewal.ts';
-import { defaultTerms, fenceEnd } from '../../../src/failover/lease/terms.ts';
+import { fenceEnd } from '../../../src/failover/lease/terms.ts';
 import { systemClock } from '../../../src/host/clock/system.ts';
+import { defaultTerms } from '../../../src/model/lease.ts';
 import { createSsmStore } from '../../../src/providers/role-store/ssm.ts';
 import * as by from '../../support/builders/mysql.ts';
 import { living, stateWith } from '../../support/builders/mysql-stages.ts';
 import { startBench } from '../../support/contract/aws.ts';
 import { within } from '../../support/contract/limits.ts';
+import { runGuard } from '../../support/failover/run-guard.ts';
 import { guardedServer, guardIn } from '../../support/fakes/guard.ts';
 import { FakePeers } from '../../support/fakes/peers.ts';
 
@@ -63,7 +66,7 @@ it('fences a primary that is cut off from its peers and reaches a stale SSM, bef
       ),
   });
   const stop = new AbortController();
-  const running = guard.run(stop.signal);
+  const running = runGuard(guard, stop.signal);
   const claimed = clock.now().mono;
   await create(2, 'i-2');
   // So does SSM tell this host for as long as it is asked.

@@ -2,6 +2,7 @@
  * `fencing: fast`: Orchestrator makes the successor writable at once, and for up to a lease two servers may be writable (the
  * fast-fencing rule).
  */
+
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Host } from '../../../lab/bed/index.ts';
 import { describeSeen, faultsOf, type Load, type Seen, startLoad } from '../../../lab/client/load.ts';
@@ -18,7 +19,7 @@ import {
 } from '../../../lab/cluster/look.ts';
 import { topEpoch } from '../../../lab/cluster/record.ts';
 import { settledCluster } from '../../../lab/cluster/standing.ts';
-import { defaultTerms } from '../../../src/failover/lease/terms.ts';
+import { defaultTerms } from '../../../src/model/lease.ts';
 import { untilDurability } from '../../support/failover/durability.ts';
 
 /** The agents would elect while raft looks for a new leader, and an elected successor waits for the lease. */

@@ -1,10 +1,10 @@
 /** Real servers of both kinds, whose binary logs are stored and replayed. */
 import { describe } from 'vitest';
-import { mariadbKind } from '../../../src/backup/servers/mariadb/kind.ts';
-import { startScratch } from '../../../src/backup/servers/mariadb/scratch-server.ts';
-import { mysqlKind } from '../../../src/backup/servers/mysql/kind.ts';
-import type { MysqlPrograms } from '../../../src/backup/servers/mysql/programs.ts';
-import { startMysqlScratch } from '../../../src/backup/servers/mysql/scratch-server.ts';
+import { mariadbKind } from '../../../src/backup/mysql/servers/mariadb/kind.ts';
+import { startScratch } from '../../../src/backup/mysql/servers/mariadb/scratch-server.ts';
+import { mysqlKind } from '../../../src/backup/mysql/servers/mysql/kind.ts';
+import type { MysqlPrograms } from '../../../src/backup/mysql/servers/mysql/programs.ts';
+import { startMysqlScratch } from '../../../src/backup/mysql/servers/mysql/scratch-server.ts';
 import { systemClock } from '../../../src/host/clock/system.ts';
 import { mysql2Sql } from '../../../src/host/sql/mysql2.ts';
 import { startAlone } from '../../support/mysql/alone.ts';

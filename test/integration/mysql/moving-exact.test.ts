@@ -1,7 +1,7 @@
 /** A standby gets the values, definitions, grants and variables of its source, or names what it lacks. */
 import { execSync } from 'node:child_process';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import type { DialectName } from '../../../src/backup/full/manifest.ts';
+import type { DialectName } from '../../../src/backup/mysql/full/manifest.ts';
 import type { Ask } from '../../support/data/backed-server.ts';
 import { startMoving } from '../../support/data/moving.ts';
 import { playMovingIn } from '../../support/histories/moving-in.ts';

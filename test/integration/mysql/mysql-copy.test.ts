@@ -4,9 +4,9 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:f
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { folderInMemory } from '../../../lab/in-memory.ts';
-import { Progress } from '../../../src/backup/seed/progress.ts';
-import { takeClone } from '../../../src/backup/servers/mysql/take.ts';
-import { readSourceServer } from '../../../src/backup/servers/source.ts';
+import { Progress } from '../../../src/backup/mysql/seed/progress.ts';
+import { takeClone } from '../../../src/backup/mysql/servers/mysql/take.ts';
+import { readSourceServer } from '../../../src/backup/mysql/servers/source.ts';
 import { systemClock } from '../../../src/host/clock/system.ts';
 import { mysql2Sql } from '../../../src/host/sql/mysql2.ts';
 import type { Row, SqlTls } from '../../../src/host/sql/port.ts';

@@ -4,8 +4,8 @@
 
 import { mkdirSync, rmSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { Progress } from '../../../src/backup/seed/progress.ts';
-import { takeClone } from '../../../src/backup/servers/mysql/take.ts';
+import { Progress } from '../../../src/backup/mysql/seed/progress.ts';
+import { takeClone } from '../../../src/backup/mysql/servers/mysql/take.ts';
 import { tlsPaths } from '../../../src/tls/member-paths.ts';
 import { bundle } from '../../support/builders/mysql.ts';
 import { first, until } from '../../support/mysql/ask.ts';

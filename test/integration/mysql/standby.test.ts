@@ -5,24 +5,21 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { ensureMariadbPlugins } from '../../../lab/apt.ts';
 import { sourceAccount, sourceLogin } from '../../../lab/cluster/standby.ts';
 import { folderInMemory } from '../../../lab/in-memory.ts';
-import { withProgressFile } from '../../../src/backup/seed/progress.ts';
-import { compare } from '../../../src/backup/source/compare.ts';
-import { cutOver, demote, untilArrived } from '../../../src/backup/source/cutover.ts';
-import { fillByDump } from '../../../src/backup/source/fill.ts';
-import type { Sides } from '../../../src/backup/source/open.ts';
+import { withProgressFile } from '../../../src/backup/mysql/seed/progress.ts';
 import { fenceServer } from '../../../src/failover/guard/fence.ts';
 import { Secret } from '../../../src/model/secret.ts';
+import { compare } from '../../../src/moving-in/mysql/compare.ts';
+import { cutOver, demote, untilArrived } from '../../../src/moving-in/mysql/cutover.ts';
+import { fillByDump } from '../../../src/moving-in/mysql/fill.ts';
+import type { Sides } from '../../../src/moving-in/mysql/open.ts';
 import { encodeMarker, names } from '../../../src/services/mysql/datadir/marker.ts';
 import { mariadb as dialect } from '../../../src/services/mysql/dialect/mariadb.ts';
 import type { Observed } from '../../../src/services/mysql/observed.ts';
+import { optionsSchema } from '../../../src/services/mysql/options.ts';
 import { guarded } from '../../../src/services/mysql/replication/guarded.ts';
-import {
-  createStandbyTable,
-  optionsSchema,
-  readServerState,
-  standbyTable,
-  surveySource,
-} from '../../../src/services/standby.ts';
+import { readServerState } from '../../../src/services/mysql/server-state.ts';
+import { surveySource } from '../../../src/services/mysql/source/observe.ts';
+import { createStandbyTable, standbyTable } from '../../../src/services/mysql/source/statements.ts';
 import { tlsPaths } from '../../../src/tls/member-paths.ts';
 import { bundle, config, members, serverOf } from '../../support/builders/mysql.ts';
 import { type Alone, startAlone } from '../../support/mysql/alone.ts';

@@ -1,8 +1,8 @@
 /** A restored table equals its origin as the server holds it, or the command fails; several come back from one restore. */
 import { globSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { orphansAround } from '../../../src/backup/table/attachments.ts';
-import { pinning, type Session } from '../../../src/backup/table/definition.ts';
+import { orphansAround } from '../../../src/backup/mysql/table/attachments.ts';
+import { pinning, type Session } from '../../../src/backup/mysql/table/definition.ts';
 import { backed } from '../../support/data/backed.ts';
 import { playTables } from '../../support/histories/tables.ts';
 

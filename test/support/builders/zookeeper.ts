@@ -1,16 +1,17 @@
 /** Facts about an ensemble of three, by hand: everything well unless said otherwise. */
 
+import type { zookeeperReport } from '../../../src/cluster/reports/zookeeper.ts';
 import type { ProfileInput } from '../../../src/engine/profile/profile.ts';
 import type { AgentConfig } from '../../../src/model/config.ts';
 import type { Facts } from '../../../src/model/facts.ts';
 import type { JsonObject } from '../../../src/model/json.ts';
 import { known } from '../../../src/model/reading.ts';
+import type { ReportPatch } from '../../../src/model/report.ts';
 import type { OnceEntry, RoleRecord, SlotEntry } from '../../../src/model/roles.ts';
 import { Secret } from '../../../src/model/secret.ts';
 import { emptyState } from '../../../src/model/state.ts';
 import type { UnitState } from '../../../src/model/units.ts';
 import type { Marker } from '../../../src/services/common/marker.ts';
-import type { ZookeeperReport } from '../../../src/services/pulsar/zookeeper/members.ts';
 import type { DataState, Observed } from '../../../src/services/pulsar/zookeeper/observed.ts';
 import { optionsSchema, type ZookeeperOptions } from '../../../src/services/pulsar/zookeeper/options.ts';
 import { unitName } from '../../../src/services/pulsar/zookeeper/places.ts';
@@ -69,7 +70,10 @@ export const formed = (more: Partial<RoleRecord> = {}): RoleRecord => ({
   ...more,
 });
 
-export const told = (number: number, more: Partial<ZookeeperReport> = {}): ZookeeperReport => ({
+/** As they are sent. */
+export type ZookeeperFields = ReportPatch<typeof zookeeperReport>;
+
+export const told = (number: number, more: ZookeeperFields = {}): ZookeeperFields => ({
   slot: number,
   mode: number === 3 ? 'leader' : 'follower',
   serving: true,
@@ -88,7 +92,7 @@ export const told = (number: number, more: Partial<ZookeeperReport> = {}): Zooke
 export const facts = (
   self = 1,
   more: Partial<Facts> = {},
-  peers: { readonly [number: number]: Partial<ZookeeperReport> | undefined } = {},
+  peers: { readonly [number: number]: ZookeeperFields | undefined } = {},
 ): Facts => {
   const all = list(members(1, 2, 3));
   const others = [1, 2, 3].filter((n) => n !== self);
@@ -187,7 +191,7 @@ export const observed = (number: number, more: Partial<Observed> = {}): Observed
     },
     mntr: {
       kind: 'said',
-      value: { state: mode ?? '', ...(synced === null ? {} : { syncedFollowers: synced }) },
+      value: { state: mode ?? '', ...(typeof synced === 'number' ? { syncedFollowers: synced } : {}) },
     },
     conf: { kind: 'said', value: { slot: number, data: '/var/lib/zookeeper', peers } },
     others: {},

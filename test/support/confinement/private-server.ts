@@ -1,7 +1,7 @@
 /** Runs on a host: starts a private MySQL on a directory, runs a script beside it, and dies without stopping it. */
 import { execSync } from 'node:child_process';
-import { mysqlPrograms as programs } from '../../../src/backup/servers/mysql/programs.ts';
-import { startMysqlScratch } from '../../../src/backup/servers/mysql/scratch-server.ts';
+import { mysqlPrograms as programs } from '../../../src/backup/mysql/servers/mysql/programs.ts';
+import { startMysqlScratch } from '../../../src/backup/mysql/servers/mysql/scratch-server.ts';
 import { systemClock } from '../../../src/host/clock/system.ts';
 import { mysql2Sql } from '../../../src/host/sql/mysql2.ts';
 

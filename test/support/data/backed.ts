@@ -1,6 +1,6 @@
 /** A server that the built program backs up, for one test. */
 import { onTestFinished } from 'vitest';
-import type { DialectName } from '../../../src/backup/full/manifest.ts';
+import type { DialectName } from '../../../src/backup/mysql/full/manifest.ts';
 import { startBacked } from './backed-server.ts';
 
 export { nextSecond } from './backed-server.ts';

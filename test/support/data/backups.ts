@@ -4,10 +4,10 @@ import { readdirSync, rmSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeEach } from 'vitest';
 import { folderInMemory } from '../../../lab/in-memory.ts';
-import { packStream } from '../../../src/backup/codec/packed.ts';
-import { type BackupCatalog, readCatalog } from '../../../src/backup/full/catalog.ts';
-import { newId } from '../../../src/backup/full/id.ts';
-import { takeBackup } from '../../../src/backup/full/take.ts';
+import { packStream } from '../../../src/backup/mysql/codec/packed.ts';
+import { type BackupCatalog, readCatalog } from '../../../src/backup/mysql/full/catalog.ts';
+import { newId } from '../../../src/backup/mysql/full/id.ts';
+import { takeBackup } from '../../../src/backup/mysql/full/take.ts';
 import { directoryStore } from '../../../src/backup/store/directory.ts';
 import { Secret } from '../../../src/model/secret.ts';
 

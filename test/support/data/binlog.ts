@@ -1,5 +1,5 @@
 /** Binary logs of MariaDB, made of the events that count. */
-import { type Gtid, parseGtid } from '../../../src/backup/servers/mariadb/gtid.ts';
+import { type Gtid, parseGtid } from '../../../src/backup/mysql/servers/mariadb/gtid.ts';
 
 export const gtid = (text: string): Gtid => parseGtid(text) ?? { domain: 9, server: 9, number: 9 };
 

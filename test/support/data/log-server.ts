@@ -1,7 +1,7 @@
 /** A server with binary logs of its own, as the archiver sees it. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Target } from '../../../src/backup/jobs/target.ts';
+import type { Target } from '../../../src/backup/mysql/jobs/target.ts';
 import { AnsweringSql } from '../fakes/answering-sql.ts';
 import type { backups } from './backups.ts';
 import { gtid, listOf, magic, transaction } from './binlog.ts';

@@ -3,13 +3,13 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
 import { sourceAccount, sourceLogin } from '../../../lab/cluster/standby.ts';
-import type { DialectName } from '../../../src/backup/full/manifest.ts';
-import { settingsFile } from '../../../src/backup/servers/server-settings.ts';
-import { compare } from '../../../src/backup/source/compare.ts';
+import type { DialectName } from '../../../src/backup/mysql/full/manifest.ts';
+import { settingsFile } from '../../../src/backup/mysql/servers/server-settings.ts';
 import { copyDirectory } from '../../../src/model/copy.ts';
 import { Secret } from '../../../src/model/secret.ts';
+import { compare } from '../../../src/moving-in/mysql/compare.ts';
+import { runsEvents } from '../../../src/services/mysql/contents/scheduler.ts';
 import { dialects } from '../../../src/services/mysql/dialect/index.ts';
-import { runsEvents } from '../../../src/services/standby.ts';
 import { freePort } from '../builders/host.ts';
 import { type Ask, startBacked } from './backed-server.ts';
 

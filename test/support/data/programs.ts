@@ -1,7 +1,7 @@
 /** MariaDB's tools and server as one script: what a copy is made of, without a server. Variables of the script break it. */
 import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { MariadbPrograms } from '../../../src/backup/servers/mariadb/programs.ts';
+import type { MariadbPrograms } from '../../../src/backup/mysql/servers/mariadb/programs.ts';
 
 const script = `#!/bin/sh
 version=10.11.19 position=0-1-9 size=300000 dies= broken= info=xtrabackup_info

@@ -6,10 +6,12 @@
 import type { FenceResult } from '../../../src/failover/guard/fence.ts';
 import type { Guard, LatestPass } from '../../../src/failover/guard/guard.ts';
 import type { RenewalResult } from '../../../src/failover/lease/decide.ts';
-import { defaultTerms as terms } from '../../../src/failover/lease/terms.ts';
+
+import { defaultTerms as terms } from '../../../src/model/lease.ts';
 import { FakeClock } from '../fakes/clock.ts';
 import { FakeLeaseFile, guardedServer, guardIn, proved, unproved } from '../fakes/guard.ts';
 import { type Chance, chanceOf } from './model/chance.ts';
+import { runGuard } from './run-guard.ts';
 
 export const stepMs = 100;
 
@@ -109,7 +111,7 @@ export class GuardedHost {
     this.#seen = undefined;
     this.#agent = guard;
     // The end of the agent before; the loops are this host's steps.
-    void guard.run(AbortSignal.abort());
+    void runGuard(guard, AbortSignal.abort());
     this.#look(guard);
     this.#ask(guard);
     this.#prove(guard);

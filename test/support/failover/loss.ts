@@ -116,9 +116,7 @@ const expectWholeStory = async (
     },
     async () => [...told, ...hooks].map(({ what }) => what).join(', '),
   );
-  expect(told.find((entry) => entry.what === 'opened')?.detail).toMatch(
-    /: the (one before is closed|previous primary.* fenced)/,
-  );
+  expect(told.find((entry) => entry.what === 'opened')?.detail).toMatch(/: the previous primary.* fenced/);
   const order = told.map(({ what }) => what).filter((what) => causes.includes(what));
   if (besides.includes('fence wait')) expect(order).toEqual(causes);
   // At least once for each epoch, by the new primary.

@@ -35,6 +35,7 @@ import { FakePeers, fakeStatus } from '../fakes/peers.ts';
 import { FakeRoles } from '../fakes/roles.ts';
 import { SteppedClock } from '../fakes/stepped-clock.ts';
 import { agentUnit, closingUnit, packaged, watched } from './closing-units.ts';
+import { runGuard } from './run-guard.ts';
 import { WritingServer } from './writing-server.ts';
 
 const main = '/etc/hostkeel/agent.yaml';
@@ -225,7 +226,7 @@ export class SurroundedHost {
       this.#isWoken = true;
     };
     const guardWith = guardOf(opened, log, { runtime: this.runtime, environment: this.environment });
-    void guardWith({ wake, keeps: () => undefined }).run(stop.signal);
+    void runGuard(guardWith({ wake, keeps: () => undefined }), stop.signal);
     this.#agent = { agent, stop: () => stop.abort() };
   }
 

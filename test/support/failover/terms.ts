@@ -1,5 +1,5 @@
 /** Which terms of lease and fence wait hold at all (the lease rule in docs/internals/protocol.md). */
-import type { LeaseTerms } from '../../../src/failover/lease/terms.ts';
+import type { LeaseTerms } from '../../../src/model/lease.ts';
 
 const durations = (terms: LeaseTerms): readonly (readonly [name: string, ms: number])[] => {
   const { drift: _, named: __, ...rest } = terms;

@@ -3,9 +3,9 @@
 import type { FenceResult } from '../../../src/failover/guard/fence.ts';
 import { Guard, type GuardDeps, type LatestPass } from '../../../src/failover/guard/guard.ts';
 import type { RenewalResult } from '../../../src/failover/lease/decide.ts';
-import { defaultTerms } from '../../../src/failover/lease/terms.ts';
 import type { LeaseFile } from '../../../src/host/lease/port.ts';
 import type { FencedRecord, Guarded, LeaseRecord } from '../../../src/model/lease.ts';
+import { defaultTerms } from '../../../src/model/lease.ts';
 import { FakeClock } from './clock.ts';
 
 export const guardedServer = (more: Partial<Guarded> = {}): Guarded => {

@@ -1,7 +1,7 @@
 /** Fuzz targets: what comes from other agents, the role store, the secret and the instance metadata. */
 import assert from 'node:assert/strict';
 import { Readable } from 'node:stream';
-import { dataHead, encodeMessage, framesIn } from '../../../src/backup/seed/frames.ts';
+import { dataHead, encodeMessage, framesIn } from '../../../src/backup/mysql/seed/frames.ts';
 import { decodeRecord, encode, type RecordEntry } from '../../../src/cluster/record/entries.ts';
 import { verdictOf } from '../../../src/cluster/record/verdict.ts';
 import { messageOf } from '../../../src/lib/message.ts';

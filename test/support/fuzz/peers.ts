@@ -1,7 +1,7 @@
 /** Fuzz targets: what agents read from each other before the key is proved. Streams go over loopback. */
 import assert from 'node:assert/strict';
 import { connect, createServer } from 'node:net';
-import { askForCopy, firstEvent } from '../../../src/backup/seed/wire.ts';
+import { askForCopy, firstEvent } from '../../../src/backup/mysql/seed/wire.ts';
 import { peerRoutes } from '../../../src/daemon/http/peer-routes.ts';
 import { close, listenerFor } from '../../../src/daemon/http/server.ts';
 import { copyNonceHeader, copyProtocol } from '../../../src/model/copy.ts';

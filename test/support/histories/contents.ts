@@ -1,5 +1,5 @@
 /** What a client can see of a server: definitions, rows and accounts, as lines that can be compared. */
-import type { DialectName } from '../../../src/backup/full/manifest.ts';
+import type { DialectName } from '../../../src/backup/mysql/full/manifest.ts';
 import type { Ask } from '../data/backed-server.ts';
 
 const own = (column: string): string =>

@@ -1,5 +1,5 @@
 /** One history of moving in: random tables on a random server are copied with the settings that the refusal prints. */
-import type { DialectName } from '../../../src/backup/full/manifest.ts';
+import type { DialectName } from '../../../src/backup/mysql/full/manifest.ts';
 import type { Ask } from '../data/backed-server.ts';
 import { startMoving } from '../data/moving.ts';
 import { differences } from './contents.ts';

@@ -1,5 +1,5 @@
 /** One history: random statements on a random server, a backup, more statements, and a restore to a random moment among them. */
-import type { DialectName } from '../../../src/backup/full/manifest.ts';
+import type { DialectName } from '../../../src/backup/mysql/full/manifest.ts';
 import { type Ask, nextSecond, startBacked } from '../data/backed-server.ts';
 import { contentsOf, differences } from './contents.ts';
 import { type Dice, diceOf } from './dice.ts';

@@ -1,7 +1,7 @@
 /** The settings and plugins of a history's server, by chance. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { DialectName } from '../../../src/backup/full/manifest.ts';
+import type { DialectName } from '../../../src/backup/mysql/full/manifest.ts';
 import type { Dice } from './dice.ts';
 
 /** Each line is one choice, which is made in a third of the histories. */

@@ -2,7 +2,7 @@
  * Random steps of an application and its administrator. A step is some statements on one connection. Its names come from small
  * sets, so many steps fail, which is part of a history too.
  */
-import type { DialectName } from '../../../src/backup/full/manifest.ts';
+import type { DialectName } from '../../../src/backup/mysql/full/manifest.ts';
 import type { Dice } from './dice.ts';
 
 export interface World {

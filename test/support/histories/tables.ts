@@ -1,5 +1,5 @@
 /** One history of `restore --table`: random tables on a random server are restored beside themselves, and a client compares them. */
-import type { DialectName } from '../../../src/backup/full/manifest.ts';
+import type { DialectName } from '../../../src/backup/mysql/full/manifest.ts';
 import { startBacked } from '../data/backed-server.ts';
 import { differences } from './contents.ts';
 import { diceOf } from './dice.ts';

@@ -1,7 +1,7 @@
 /** One MySQL that belongs to no cluster, on a socket alone. */
 import { join } from 'node:path';
 import { must } from '../../../lab/bed/run.ts';
-import { type MysqlPrograms, mysqlPrograms } from '../../../src/backup/servers/mysql/programs.ts';
+import { type MysqlPrograms, mysqlPrograms } from '../../../src/backup/mysql/servers/mysql/programs.ts';
 import { systemClock } from '../../../src/host/clock/system.ts';
 import { mysql2Sql } from '../../../src/host/sql/mysql2.ts';
 import { type Alone, isLayout } from './alone.ts';

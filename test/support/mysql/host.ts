@@ -196,7 +196,7 @@ export class LabHost {
   /** As if what is noted of whom it follows had been seen so much earlier. */
   ageNotes(ms: number): void {
     const key = 'mysql.astray';
-    const { since, ...rest } = this.state.notes[key] ?? {};
+    const { since, ...rest } = (this.state.notes[key] ?? {}) as JsonObject;
     if (typeof since !== 'number') throw new Error('nothing is noted');
     this.state = { ...this.state, notes: { ...this.state.notes, [key]: { ...rest, since: since - ms } } };
   }

@@ -2,15 +2,16 @@
 
 import type { BaseFacts } from '../../../src/engine/profile/profile.ts';
 import { trackClaimed } from '../../../src/failover/lease/claimed.ts';
-import { defaultTerms, leaseEnd } from '../../../src/failover/lease/terms.ts';
+import { leaseEnd } from '../../../src/failover/lease/terms.ts';
 import type { LeaseView } from '../../../src/model/lease.ts';
+import { defaultTerms } from '../../../src/model/lease.ts';
 import { lastKnown } from '../../../src/model/reading.ts';
 import type { AgentState } from '../../../src/model/state.ts';
 import type { Instant } from '../../../src/model/time.ts';
-import { parseActivationNote } from '../../../src/services/common/replication/notes.ts';
+import { activationIn } from '../../../src/services/common/replication/notes.ts';
 
 export const leaseOf = ({ notes }: AgentState, { mono }: Instant): LeaseView => {
-  const opening = parseActivationNote(notes['mysql.opening']);
+  const opening = activationIn({ notes }, 'mysql');
   if (opening === undefined) return { kind: 'none', because: 'nothing is noted yet' };
   const { epoch, start } = opening;
   return { kind: 'held', epoch, start, end: leaseEnd(mono, defaultTerms), because: 'a lab' };

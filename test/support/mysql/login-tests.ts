@@ -1,4 +1,5 @@
 /** Who can log in to a formed cluster's servers, and how its logins are replaced. */
+
 import { execFile } from 'node:child_process';
 import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,6 +7,7 @@ import { promisify } from 'node:util';
 import { expect, it } from 'vitest';
 import { ensurePackages } from '../../../lab/apt.ts';
 import { kindOf, newValue } from '../../../src/cli/keys/kinds.ts';
+import { serviceReport } from '../../../src/cluster/reports/service.ts';
 import type { SqlTls } from '../../../src/host/sql/port.ts';
 import { Secret } from '../../../src/model/secret.ts';
 import { tlsPaths } from '../../../src/tls/member-paths.ts';
@@ -114,7 +116,7 @@ export const loginTests = (labOf: () => Lab, wordsOf: () => Words): void => {
         expect(receivers).not.toEqual(['stopped', 'stopped']);
       };
     const isPending = () =>
-      lab.hosts.map(({ id }) => lab.world.published.get(id)?.services['mysql']?.['keysPending'] === true);
+      lab.hosts.map(({ id }) => serviceReport.anyAge(lab.world.published.get(id), 'mysql').keysPending);
     store(lab, { 'replication-other': next });
     await lab.host('i-3').pass();
     expect(isPending()[2]).toBe(true);

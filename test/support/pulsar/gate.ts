@@ -1,11 +1,13 @@
 /** Restarts a lab's broker with other settings, and tells what its agent makes of that start. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { JsonObject } from '../../../src/model/json.ts';
+import { servedNote } from '../../../src/services/common/desired-canary.ts';
 import { brokerSettings } from './frugal.ts';
 import type { LabHost } from './host.ts';
 
 export const hasPassed = (host: LabHost): boolean =>
-  host.state.notes['broker.served']?.['invocation'] === `start-${host.service('broker').starts}`;
+  servedNote('broker').read(host.state).invocation === `start-${host.service('broker').starts}`;
 
 /** One pass. Answers why the gate holds the broker; undefined if it has passed, or is not at the gate. */
 export const heldBecause = async (host: LabHost): Promise<string | undefined> =>

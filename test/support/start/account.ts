@@ -1,4 +1,5 @@
 /** Looks into the reader's account, and boots an instance of it as far as the emulator can. */
+
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { S3 } from '@aws-sdk/client-s3';
@@ -6,7 +7,7 @@ import { SecretsManager } from '@aws-sdk/client-secrets-manager';
 import { SSM } from '@aws-sdk/client-ssm';
 import { parse } from 'yaml';
 import { controlAt } from '../../../lab/aws/control-client/send.ts';
-import type { IamPolicy } from '../../../lab/aws/front-door/policy.ts';
+import type { IamPolicy } from '../../../lab/aws/types.ts';
 import { settingsFor } from './groups.ts';
 import type { Reader } from './reader.ts';
 

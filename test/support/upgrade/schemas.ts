@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Host } from '../../../lab/bed/index.ts';
-import type { DialectName } from '../../../src/backup/full/manifest.ts';
+import type { DialectName } from '../../../src/backup/mysql/full/manifest.ts';
 import { systemClock } from '../../../src/host/clock/system.ts';
 import { mysql2Sql } from '../../../src/host/sql/mysql2.ts';
 import type { Ask } from '../data/backed-server.ts';

@@ -1,11 +1,12 @@
 /** Three hosts whose agents decide and publish with the real profile. Steps, servers and the switchover are simulated. */
+
 import { upgradeClusterOf } from '../../../src/failover/upgrade/cluster.ts';
 import {
   newerOrder,
   parseProgress,
   savedOrder,
-  upgradeIn,
-  upgradeNotes,
+  upgradeOrderNote,
+  upgradeStatusReport,
   wantedRelease,
 } from '../../../src/failover/upgrade/order.ts';
 import { upgradeReport } from '../../../src/failover/upgrade/report.ts';
@@ -100,7 +101,7 @@ export class World {
   order(goal: UpgradeGoal, to?: string, hasBackups = true): this {
     const order = orderFor({ ...this.#seen(), hasBackups }, { goal, to, backups: true });
     if (order !== undefined)
-      this.primary.notes = { ...this.primary.notes, [upgradeNotes.order('mysql')]: order };
+      this.primary.notes = { ...this.primary.notes, [upgradeOrderNote('mysql').key]: order };
     return this;
   }
 
@@ -181,7 +182,9 @@ export class World {
       if (step.kind === 'state.note') host.notes = { ...host.notes, ...step.notes };
       if (step.kind === 'command.run') host.job = JSON.parse(step.argv.at(-1) ?? '');
     }
-    const successor = this.hosts.find(({ id }) => id === upgradeIn(host.published)?.successors[0]);
+    const successor = this.hosts.find(
+      ({ id }) => id === upgradeStatusReport.decode(host.published).upgrade?.successors[0],
+    );
     if (successor !== undefined) this.promote(successor);
   }
 }

@@ -1,10 +1,10 @@
 /** A host of a `World`: its disks, its server, and what the profile wants of them. */
 
 import type { GovernorStatus } from '../../../src/model/peer.ts';
+import type { Published } from '../../../src/model/report.ts';
 import { type AgentState, emptyState } from '../../../src/model/state.ts';
 import type { Step } from '../../../src/model/step.ts';
 import type { FileWant, UnitWant, Want } from '../../../src/model/want.ts';
-import type { ZookeeperReport } from '../../../src/services/pulsar/zookeeper/members.ts';
 import type { Server } from './election.ts';
 
 /** What goes with the data. */
@@ -19,7 +19,7 @@ export interface Volume {
 
 /** What an agent tells the others. */
 export interface Word {
-  readonly zookeeper: ZookeeperReport;
+  readonly zookeeper: Published;
   readonly governor: GovernorStatus;
 }
 

@@ -7,7 +7,7 @@ import { known, unknown } from '../../../src/model/reading.ts';
 import type { RoleRecord } from '../../../src/model/roles.ts';
 import { parseMarker } from '../../../src/services/common/marker.ts';
 import { zookeeperProfile } from '../../../src/services/pulsar/zookeeper/index.ts';
-import { slotsIn, zookeeperReportOf } from '../../../src/services/pulsar/zookeeper/members.ts';
+import { publishServer, slotsIn } from '../../../src/services/pulsar/zookeeper/members.ts';
 import type { DataState, Observed } from '../../../src/services/pulsar/zookeeper/observed.ts';
 import { portsIn } from '../../../src/services/pulsar/zookeeper/ports.ts';
 import * as by from '../builders/zookeeper.ts';
@@ -181,7 +181,7 @@ export class World {
     this.#note(host);
     const isIdle = host.stop === undefined || (host.stop.kind === 'wait' && host.stop.idle === true);
     const well = !changed && isIdle;
-    host.told = { zookeeper: zookeeperReportOf(observed), governor: { well, wants: waits } };
+    host.told = { zookeeper: publishServer(observed), governor: { well, wants: waits } };
     if (this.#turn === host && well && waits.length === 0) this.#turn = undefined;
   }
 

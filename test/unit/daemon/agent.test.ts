@@ -1,8 +1,10 @@
 /** The agent keeps what works: a configuration is replaced only by one that can run. */
+
 import { describe, expect, it } from 'vitest';
 import { Agent, type Assembled, type PublishFacts } from '../../../src/daemon/agent.ts';
 import type { Cycle } from '../../../src/engine/cycle/cycle.ts';
 import { Governor } from '../../../src/engine/cycle/governor.ts';
+import { serverReport } from '../../../src/failover/role/server-report.ts';
 import type { AgentConfig } from '../../../src/model/config.ts';
 import { OperatorError } from '../../../src/model/errors.ts';
 import type { Plan } from '../../../src/model/plan.ts';
@@ -53,7 +55,8 @@ const setUp = () => {
           config,
           services: [
             boundService('mysql', {
-              publish: ({ at: { wall } }) => ({ executed: `0-1-${wall}`, lagSeconds: wall, dataBytes: wall }),
+              publish: ({ at: { wall } }) =>
+                serverReport.write({ executed: `0-1-${wall}`, lagSeconds: wall, dataBytes: wall }),
             }),
           ],
           governor: new Governor([], { intervalMs: 0, tickets: false }),

@@ -1,7 +1,9 @@
 /** The real guard on a host where anything dies, hangs or comes late: no older writer outlives the arithmetic of the lease rule. */
+
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { defaultTerms, fenceEnd } from '../../../src/failover/lease/terms.ts';
+import { fenceEnd } from '../../../src/failover/lease/terms.ts';
+import { defaultTerms } from '../../../src/model/lease.ts';
 import { GuardedHost, stepMs } from '../../support/failover/guarded-host.ts';
 
 const kinds = ['agent dies', 'agent hangs', 'server starts anew', 'cut off', 'reached again'] as const;

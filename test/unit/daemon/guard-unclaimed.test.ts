@@ -2,10 +2,12 @@
  * A takeover's successor is open before it claims: its guard closes it when that takes too long (the fencing rule in
  * docs/internals/protocol.md).
  */
+
 import { describe, expect, it } from 'vitest';
-import { defaultTerms } from '../../../src/failover/lease/terms.ts';
 import { takeoverGraceMs as graceMs } from '../../../src/failover/role/types.ts';
 import { systemClock } from '../../../src/host/clock/system.ts';
+import { defaultTerms } from '../../../src/model/lease.ts';
+import { runGuard } from '../../support/failover/run-guard.ts';
 import { guardedServer, guardIn } from '../../support/fakes/guard.ts';
 
 const { leaseMs } = defaultTerms;
@@ -63,7 +65,7 @@ describe('a server that is writable without an epoch', () => {
     const open = guardedServer({ epoch: 0, until: end });
     given.file.record = { guarded: open, end, pid: 1 };
     given.world.present = { mono: clock.now().mono, guarded: { ...open, until: end + graceMs } };
-    const running = given.guard.run(stop.signal);
+    const running = runGuard(given.guard, stop.signal);
     await expect.poll(() => given.climbed.length).toBe(1);
     expect(clock.now().mono).toBeGreaterThanOrEqual(end);
     stop.abort();

@@ -1,6 +1,8 @@
 /** No service of the configuration speaks of the server that is open here: it is closed all the same, at the latest at its lease's end. */
+
 import { describe, expect, it } from 'vitest';
-import { defaultTerms } from '../../../src/failover/lease/terms.ts';
+import { defaultTerms } from '../../../src/model/lease.ts';
+import { runGuard } from '../../support/failover/run-guard.ts';
 import { guardedServer, guardIn, unproved } from '../../support/fakes/guard.ts';
 
 const { leaseMs } = defaultTerms;
@@ -13,7 +15,7 @@ const inherited = async () => {
   const end = given.clock.now().mono + 3_000;
   given.file.record = { guarded: guardedServer(), end, pid: 1 };
   given.world.present = { mono: given.clock.now().mono, guarded: undefined, unmanaged };
-  await given.guard.run(AbortSignal.abort());
+  await runGuard(given.guard, AbortSignal.abort());
   given.guard.checkLease();
   return given;
 };
@@ -70,7 +72,7 @@ describe('a server that no service manages', () => {
   it('has no more time than the lease of a file that this version cannot read', async () => {
     const { guard, clock, climbed, world, file } = guardIn();
     file.end = clock.now().mono + 700;
-    await guard.run(AbortSignal.abort());
+    await runGuard(guard, AbortSignal.abort());
     world.present = { mono: clock.now().mono, guarded: guardedServer({ epoch: 0 }), unmanaged };
     guard.checkLease();
     expect(guard.remainingMs).toBe(700);

@@ -1,8 +1,10 @@
 /** An open server is on a lease: renewed by proofs, closed when they end, told apart from what a person closed. */
+
 import { describe, expect, it } from 'vitest';
 import type { RenewalResult } from '../../../src/failover/lease/decide.ts';
-import { defaultTerms } from '../../../src/failover/lease/terms.ts';
 import { systemClock } from '../../../src/host/clock/system.ts';
+import { defaultTerms } from '../../../src/model/lease.ts';
+import { runGuard } from '../../support/failover/run-guard.ts';
 import { guardedServer, guardIn, unproved } from '../../support/fakes/guard.ts';
 
 const { leaseMs } = defaultTerms;
@@ -289,7 +291,7 @@ describe('a new agent', () => {
     const given = guardIn({ clock, prove: async () => unproved });
     given.file.record = { guarded: guardedServer(), end, pid: 1 };
     given.world.present = undefined;
-    const running = given.guard.run(stop.signal);
+    const running = runGuard(given.guard, stop.signal);
     expect(given.guard.remainingMs).toBeLessThanOrEqual(150);
     expect(given.guard.serving(primary).primary).toBe(true);
     await expect.poll(() => given.climbed.length).toBe(1);
@@ -308,7 +310,7 @@ describe('a new agent', () => {
       given.file.record = { guarded: guardedServer(), end, pid: 1 };
       given.world.present = { mono: given.clock.now().mono, guarded: present };
       stop.abort();
-      await given.guard.run(stop.signal);
+      await runGuard(given.guard, stop.signal);
       given.guard.checkLease();
       return given;
     };
@@ -325,7 +327,7 @@ describe('a new agent', () => {
       const given = guardIn({ prove: async () => unproved });
       given.file.end = end;
       given.world.present = { mono: present, guarded: guardedServer() };
-      await given.guard.run(AbortSignal.abort());
+      await runGuard(given.guard, AbortSignal.abort());
       given.guard.checkLease();
       return given;
     };
@@ -348,7 +350,7 @@ describe('a new agent', () => {
     const clock = systemClock();
     const given = guardIn({ clock });
     given.file.record = { guarded: guardedServer(), end: clock.now().mono + leaseMs / 2, pid: 1 };
-    const running = given.guard.run(stop.signal);
+    const running = runGuard(given.guard, stop.signal);
     await expect.poll(() => given.guard.remainingMs).toBeGreaterThan(0.7 * leaseMs);
     expect(given.climbed).toEqual([]);
     expect(given.kept[0]).toBe(true);
@@ -392,7 +394,7 @@ describe('a guard', () => {
         return { kind: 'proved', because: 'all' };
       },
     });
-    const running = guard.run(stop.signal);
+    const running = runGuard(guard, stop.signal);
     await expect.poll(() => asked.length).toBeGreaterThan(4);
     sleeping = () => {
       sleeping = undefined;

@@ -1,10 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { durabilityIn } from '../../../src/failover/lossless/report.ts';
+import { serverReport } from '../../../src/failover/role/server-report.ts';
 import { decideSwitchover } from '../../../src/failover/switchover/decide.ts';
 import { savedOrder } from '../../../src/failover/upgrade/order.ts';
 import { upgradeSentence } from '../../../src/failover/upgrade/report.ts';
 import { known } from '../../../src/model/reading.ts';
 import { decideSeed } from '../../../src/services/mysql/datadir/desired/seed.ts';
+import { donorReportOf } from '../../../src/services/mysql/datadir/report.ts';
 import * as by from '../../support/builders/mysql.ts';
 import { switchoverInput } from '../../support/builders/switchover.ts';
 import { World } from '../../support/upgrade/world.ts';
@@ -110,7 +111,7 @@ describe('the old primary', () => {
 
   it('is no way back once it cannot apply, and no successor waits for its relay log', () => {
     const world = kept();
-    const received = () => durabilityIn(world.hosts[0].published)?.received?.gtids;
+    const received = () => serverReport.decode(world.hosts[0].published).durability?.received?.gtids;
     world.hosts[0].applies = false;
     expect(upgradeSentence(world.run(20).report)).toContain('NO way back');
     expect(() => world.order('rollback')).toThrow('there is no way back');
@@ -133,7 +134,7 @@ describe('the old primary', () => {
     const peers = [old, next].map((version, i) => ({
       instance: `i-${i + 1}`,
       address: '',
-      report: { ...report, version },
+      report: donorReportOf({ services: { mysql: { ...report, version } } }, 'mysql'),
     }));
     const upgrade = savedOrder(world.facts(world.primary), 'mysql');
     expect(

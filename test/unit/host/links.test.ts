@@ -2,11 +2,11 @@
 import { spawnSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { markOf } from '../../../src/backup/full/id.ts';
-import { removeVerifyLeftovers } from '../../../src/backup/full/verify.ts';
-import { confinedTo } from '../../../src/backup/servers/confined.ts';
-import { checkDataLinks } from '../../../src/backup/servers/mariadb/data-links.ts';
-import { asOwnerOf, writeForServer } from '../../../src/backup/servers/own-server.ts';
+import { markOf } from '../../../src/backup/mysql/full/id.ts';
+import { removeVerifyLeftovers } from '../../../src/backup/mysql/full/verify.ts';
+import { confinedTo } from '../../../src/backup/mysql/servers/confined.ts';
+import { checkDataLinks } from '../../../src/backup/mysql/servers/mariadb/data-links.ts';
+import { asOwnerOf, writeForServer } from '../../../src/backup/mysql/servers/own-server.ts';
 import { diskFiles } from '../../../src/host/files/disk.ts';
 import * as guarded from '../../../src/host/files/guarded.ts';
 import { atEntry } from '../../../src/host/files/links.ts';

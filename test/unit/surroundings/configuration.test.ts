@@ -2,8 +2,10 @@
  * The configuration of an open writer's host changes, and then that host is cut off. Its server is closed before a successor
  * opens, and a person reads why; a reload alone never takes the writes away.
  */
+
 import { describe, expect, it } from 'vitest';
-import { defaultTerms, fenceEnd } from '../../../src/failover/lease/terms.ts';
+import { fenceEnd } from '../../../src/failover/lease/terms.ts';
+import { defaultTerms } from '../../../src/model/lease.ts';
 import { SurroundedHost } from '../../support/failover/surrounded-host.ts';
 
 type Change = readonly [

@@ -2,10 +2,12 @@
  * The host around an open writer changes, and then it is cut off, with or without its agent: it is closed before a successor
  * opens, and a person reads why.
  */
+
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { defaultTerms, fenceEnd } from '../../../src/failover/lease/terms.ts';
+import { fenceEnd } from '../../../src/failover/lease/terms.ts';
+import { defaultTerms } from '../../../src/model/lease.ts';
 import { agentUnit, closingUnit } from '../../support/failover/closing-units.ts';
 import { SurroundedHost } from '../../support/failover/surrounded-host.ts';
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { isLaterSeries } from '../../../src/backup/servers/series.ts';
-import { briefSyntaxError } from '../../../src/backup/servers/upgrade.ts';
+import { isLaterSeries } from '../../../src/backup/mysql/servers/series.ts';
+import { briefSyntaxError } from '../../../src/backup/mysql/servers/upgrade.ts';
 import type { Version } from '../../../src/upgrade/check/servers.ts';
 import { compareSettings, settingsIn } from '../../../src/upgrade/check/settings.ts';
 

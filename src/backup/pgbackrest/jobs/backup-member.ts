@@ -1,18 +1,19 @@
 /** `agent backup now` on a member of a cluster: a replica makes the backup, and the primary only if none can. */
 
-import { setTimeout as sleep } from 'node:timers/promises';
+import { again, poll } from '../../../lib/poll.ts';
 import type { BackupJobStatus } from '../../../model/backup-status.ts';
 import { OperatorError } from '../../../model/errors.ts';
 import { backupUnitOf, locationOf } from '../../../model/repository.ts';
 import type { BackupReport } from '../../report/backup.ts';
-import { runTool } from '../../servers/tool.ts';
+import { runJob } from '../../runner/job.ts';
+import { runTool } from '../../runner/tool.ts';
 import { type RepositoryCatalog, readRepositoryCatalog } from '../catalog.ts';
 import { walkArchive } from '../continuity.ts';
 import { carriedOver, type Part, primaryPart, type Request, replicaPart } from '../members.ts';
 import { needServer, primaryOptions, type Source, sourceOf, whileFollowing } from '../standby.ts';
 import { dueHere, isPrimary, type Kind, openRepositoryCatalog, takeBackup } from '../take.ts';
-import { backupNotesPath, failureOf, readBackupNotes, seen, takenReport } from './backup.ts';
-import { type OpenRepository, readVerifyNotes, withServiceLock, writeNote } from './open.ts';
+import { failureOf, seen, takenReport } from './backup.ts';
+import { backupJobOf, type OpenRepository, readVerifyNotes } from './open.ts';
 
 /** Reads the repository, and decides what this member does. */
 const look = async (open: OpenRepository, request: Request, noted: BackupJobStatus) => {
@@ -66,9 +67,7 @@ const attempt = (
   request: Request,
   doing: (line: string) => void,
 ): Promise<BackupReport | 'locked' | undefined> =>
-  withServiceLock(open, 'backup', async () => {
-    const note = (status: object) => writeNote(backupNotesPath(open), status);
-    const noted = await readBackupNotes(open);
+  runJob(open, backupJobOf(open), async ({ now: noted, write: note }) => {
     const { before, status, part, source, kind } = await look(open, request, noted).catch(
       async (error: unknown) => {
         if (!open.signal.aborted && !endsWith(error, 'refused'))
@@ -101,15 +100,9 @@ const attempt = (
 const lockedMs = { pause: 5_000, most: 60_000 };
 
 /** Undefined if no backup is due on this host. */
-export const backUpMember = async (
-  ...args: Parameters<typeof attempt>
-): Promise<BackupReport | undefined> => {
-  const [{ signal }] = args;
-  const end = performance.now() + lockedMs.most;
-  do {
+export const backUpMember = (...args: Parameters<typeof attempt>): Promise<BackupReport | undefined> =>
+  poll({ everyMs: lockedMs.pause, withinMs: lockedMs.most, signal: args[0].signal }, async (isOver) => {
     const result = await attempt(...args);
     if (result !== 'locked') return result;
-    await sleep(lockedMs.pause, undefined, { signal });
-  } while (performance.now() < end);
-  return undefined;
-};
+    return isOver() ? undefined : again;
+  });

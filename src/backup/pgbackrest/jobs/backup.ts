@@ -1,14 +1,12 @@
 /** `agent backup now | logs | list` with pgBackRest. Each backup leaves a note for the agent's check. */
 
-import { join } from 'node:path';
 import { messageOf } from '../../../lib/message.ts';
 import { counted } from '../../../lib/style.ts';
-import { type BackupJobStatus, decodeBackupStatus } from '../../../model/backup-status.ts';
+import type { BackupJobStatus } from '../../../model/backup-status.ts';
 import { OperatorError } from '../../../model/errors.ts';
-import { notesOf } from '../../../model/repository.ts';
-import { firstNotes } from '../../full/notes.ts';
-import type { BackupOptions } from '../../jobs/target.ts';
 import type { BackupReport } from '../../report/backup.ts';
+import { firstNotes } from '../../runner/backup-status.ts';
+import { runJob } from '../../runner/job.ts';
 import { type RepositoryCatalog, readRepositoryCatalog } from '../catalog.ts';
 import { fillGaps, walkArchive } from '../continuity.ts';
 import { notPrimary } from '../members.ts';
@@ -16,14 +14,7 @@ import { readRanges } from '../ranges.ts';
 import { archiveNow, dueHere, isPrimary, type Kind, openRepositoryCatalog, takeBackup } from '../take.ts';
 import { leadsTo, readTimelines } from '../timelines.ts';
 import { whereOf } from '../tool.ts';
-import {
-  findRepository,
-  type OpenRepository,
-  readNote,
-  readVerifyNotes,
-  withServiceLock,
-  writeNote,
-} from './open.ts';
+import { backupJobOf, type OpenRepository, readVerifyNotes } from './open.ts';
 
 export const seen = ({ since }: BackupJobStatus, { backups }: RepositoryCatalog): BackupJobStatus => {
   const last = backups.at(-1);
@@ -39,12 +30,6 @@ export const failureOf = ({ signal }: OpenRepository, error: unknown) => ({
   because: signal.aborted ? 'it was interrupted' : causeOf(error),
 });
 
-export const backupNotesPath = ({ paths, service }: OpenRepository): string =>
-  join(paths.state, notesOf(service).backups);
-
-export const readBackupNotes = async (open: OpenRepository): Promise<BackupJobStatus> =>
-  decodeBackupStatus(await readNote(backupNotesPath(open))) ?? firstNotes(Date.now());
-
 export const takenReport = (
   open: OpenRepository,
   before: RepositoryCatalog,
@@ -57,22 +42,21 @@ export const takenReport = (
 
 /** Makes a backup of a single server. Undefined if `wanted` is `due` and no backup is due. */
 export const backUp = (open: OpenRepository, wanted: Kind | 'due'): Promise<BackupReport | undefined> =>
-  withServiceLock(open, 'backup', async () => {
-    const path = backupNotesPath(open);
-    const { making: _, ...noted } = await readBackupNotes(open);
+  runJob(open, backupJobOf(open), async (notes) => {
+    const { making: _, ...noted } = notes.now;
     let status: BackupJobStatus = noted;
     try {
       const before = await openRepositoryCatalog(open);
       const { gap, due } = wanted === 'due' ? await walkArchive(open, before) : {};
       status = { ...seen(status, before), gap };
       const kind = wanted === 'due' ? ((await dueHere(open, before)) ?? due) : wanted;
-      await writeNote(path, kind === undefined ? status : { ...status, making: Date.now() });
+      await notes.write(kind === undefined ? status : { ...status, making: Date.now() });
       if (kind === undefined) return undefined;
       const after = await takeBackup(open, before, kind, (await readVerifyNotes(open)).proved?.id);
-      await writeNote(path, { ...seen(status, after), gap });
+      await notes.write({ ...seen(status, after), gap });
       return takenReport(open, before, after);
     } catch (error) {
-      await writeNote(path, { ...status, failed: failureOf(open, error) }).catch(() => undefined);
+      await notes.write({ ...status, failed: failureOf(open, error) }).catch(() => undefined);
       throw error;
     }
   });
@@ -116,9 +100,7 @@ export const archive = async (open: OpenRepository): Promise<BackupReport> => {
 };
 
 /** For `agent doctor`: reads the repository, and says what is stored. */
-export const tryRepository = async (options: BackupOptions, service: string): Promise<string> => {
-  const open = await findRepository(options, service);
-  if (open === undefined) throw new Error(`${service} has no repository`);
+export const tryRepository = async (open: OpenRepository): Promise<string> => {
   const { backups } = await readRepositoryCatalog(open);
   const last = backups.at(-1)?.line.ended;
   return `${whereOf(open.repository)}: ${counted(backups.length, 'backup')}${last === undefined ? '' : `, the newest of ${last}`}`;

@@ -2,6 +2,7 @@
  * `agent restore --begin`, which the agent runs for an empty data directory. The data gets its name by one rename, once the
  * recovery is over. So a run that is killed leaves the directory empty, and nothing in the repository.
  */
+
 import { readdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { parseBegin } from '../../../config/begin.ts';
@@ -14,12 +15,13 @@ import { showMoment } from '../../../lib/moment.ts';
 import { counted } from '../../../lib/style.ts';
 import { OperatorError } from '../../../model/errors.ts';
 import { type BeginAnswer, beginEmpty, isLabel, notesOf, restoredName } from '../../../model/repository.ts';
-import { isAccessible } from '../../servers/tool.ts';
+import { readNote, writeNote } from '../../runner/job.ts';
+import { isAccessible } from '../../runner/tool.ts';
 import { restoreWith } from '../restore.ts';
 import { openRepositoryCatalog } from '../take.ts';
 import { type End, routeTo } from '../timelines.ts';
 import { whereOf, writeAsServer } from '../tool.ts';
-import { type OpenRepository, readNote, withServiceLock, writeNote } from './open.ts';
+import { type OpenRepository, withServiceLock } from './open.ts';
 import { runtimeOf } from './restore.ts';
 
 interface Wanted {

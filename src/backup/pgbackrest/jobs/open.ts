@@ -1,20 +1,19 @@
-/** Chooses the service that a backup command is about, and opens its pgBackRest repository if it has one. */
+/** Opens a service's pgBackRest repository, and names the jobs on it. */
 
-import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
-import { withPeersProofs } from '../../../cluster/backup-peers.ts';
-import { openAgent } from '../../../daemon/wiring/open.ts';
-import type { BoundService } from '../../../engine/profile/bind.ts';
-import { replaceFile } from '../../../host/files/atomic.ts';
-import { acquireLock } from '../../../host/lock/agent.ts';
-import { didYouMean } from '../../../lib/suggest.ts';
+import { withPeersProofs } from '../../../cluster/reports/backups.ts';
+import type { openAgent } from '../../../daemon/wiring/open.ts';
+import { backupPeersOf } from '../../../failover/members/backup-turn.ts';
+import type { BackupJobStatus } from '../../../model/backup-status.ts';
 import type { Paths } from '../../../model/config.ts';
-import { OperatorError } from '../../../model/errors.ts';
 import { lastKnown } from '../../../model/reading.ts';
+import type { Repository } from '../../../model/repository.ts';
 import { notesOf } from '../../../model/repository.ts';
-import { decodeVerificationStatus, type VerificationJobStatus } from '../../../model/verification-status.ts';
-import type { BackupOptions } from '../../jobs/target.ts';
+import type { VerificationJobStatus } from '../../../model/verification-status.ts';
+import type { BackupOptions } from '../../backups.ts';
 import type { BackupReport } from '../../report/backup.ts';
+import { firstNotes } from '../../runner/backup-status.ts';
+import type { Job } from '../../runner/job.ts';
+import { holding, openNotes, takeLock } from '../../runner/job.ts';
 import type { Stored } from '../catalog.ts';
 import type { Members } from '../members.ts';
 import { type Work, whereOf } from '../tool.ts';
@@ -27,46 +26,13 @@ export interface OpenRepository extends Work {
   readonly members: () => Promise<Members>;
 }
 
-type Candidate = Pick<BoundService, 'name' | 'backup' | 'repository'>;
-
-/** Undefined if no service has backups, and none was named. */
-export const chooseService = (
-  services: readonly Candidate[],
-  wanted: string | undefined,
-): Candidate | undefined => {
-  const backed = services.filter(({ backup, repository }) => (backup ?? repository) !== undefined);
-  const names = backed.map(({ name }) => name);
-  // MySQL's timers name no service.
-  const found = backed.find(({ name, backup }) =>
-    wanted === undefined ? backup !== undefined : name === wanted,
-  );
-  if (found !== undefined) return found;
-  if (wanted === undefined && backed.length < 2) return backed[0];
-  if (wanted === undefined)
-    throw new OperatorError(
-      'usage',
-      `several services have backups: ${names.join(', ')}`,
-      'name one: --service NAME',
-    );
-  throw new OperatorError(
-    'usage',
-    `no service "${wanted}" of this host has backups${didYouMean(wanted, names)}`,
-    names.length === 0 ? 'set backup: { target: … } in its options' : `name one of ${names.join(', ')}`,
-  );
-};
-
-/** Undefined if the command is about MySQL's backups, or there are none. */
-export const findRepository = async (
-  { paths, env, signal }: BackupOptions,
-  wanted: string | undefined,
-): Promise<OpenRepository | undefined> => {
-  const { agent, state } = await openAgent({ paths, env });
-  // An assembly may ask the cloud, and MySQL's commands make their own.
-  const hasPostgresql = Object.values(agent.config.services).some(({ profile }) => profile === 'postgresql');
-  if (wanted === undefined && !hasPostgresql) return undefined;
-  const { services, config, collector } = await agent.assembly(signal);
-  const { name: service = '', repository } = chooseService(services, wanted) ?? {};
-  if (repository === undefined) return undefined;
+export const openRepository = async (
+  { paths, signal }: BackupOptions,
+  { agent, state }: Awaited<ReturnType<typeof openAgent>>,
+  service: string,
+  repository: Repository,
+): Promise<OpenRepository> => {
+  const { config, collector } = await agent.assembly(signal);
   const report = (backups: readonly Stored[]): BackupReport => ({
     schema: 'hostkeel/backup/1',
     target: whereOf(repository),
@@ -83,7 +49,7 @@ export const findRepository = async (
     });
     return {
       self: lastKnown(identity)?.value.instance ?? '',
-      peers: new Map(peers.map(({ instance, status }) => [instance, status?.services[service] ?? {}])),
+      peers: backupPeersOf(peers, service),
     };
   };
   let asked: Promise<Members> | undefined;
@@ -92,34 +58,25 @@ export const findRepository = async (
 
 /** Allows one run of a kind for a service. */
 export const withServiceLock = async <T>(
-  { paths, service }: OpenRepository,
+  open: OpenRepository,
   kind: string,
   run: () => Promise<T>,
-): Promise<T> => {
-  const lock = acquireLock(join(paths.runtime, `${kind}-${service}.lock`));
-  try {
-    return await run();
-  } finally {
-    lock.release();
-  }
-};
+): Promise<T> => holding(takeLock(open, `${kind}-${open.service}`), run);
 
-export const readNote = (path: string): Promise<string | undefined> =>
-  readFile(path, 'utf8').catch(() => undefined);
+export const backupJobOf = ({ service }: OpenRepository): Job<BackupJobStatus> => ({
+  lock: `backup-${service}`,
+  file: notesOf(service).backups,
+  first: firstNotes,
+});
 
-export const writeNote = async (path: string, note: object): Promise<void> => {
-  await replaceFile(path, `${JSON.stringify(note)}\n`, { mode: 0o600, uid: 0, gid: 0 });
-};
-
-export const verifyNotesPath = ({ paths, service }: OpenRepository): string =>
-  join(paths.state, notesOf(service).proofs);
+export const verifyJobOf = ({ service }: OpenRepository): Job<VerificationJobStatus> => ({
+  lock: `proof-${service}`,
+  file: notesOf(service).proofs,
+  first: (now) => ({ v: 1, since: now, at: now }),
+});
 
 export const readVerifyNotes = async (open: OpenRepository): Promise<VerificationJobStatus> => {
-  const {
-    since = Date.now(),
-    proved,
-    failed,
-  } = decodeVerificationStatus(await readNote(verifyNotesPath(open))) ?? {};
+  const { since, proved, failed } = (await openNotes(open, verifyJobOf(open))).now;
   const own = { v: 1, since, at: Date.now(), ...(proved && { proved }), ...(failed && { failed }) } as const;
   return withPeersProofs(own, [...(await open.members()).peers.values()]);
 };

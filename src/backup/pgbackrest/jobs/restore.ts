@@ -3,9 +3,11 @@
 import { dirname, join, resolve } from 'node:path';
 import { rename, rmdir } from '../../../host/files/guarded.ts';
 import { OperatorError } from '../../../model/errors.ts';
+import type { Doing, RestoreRequest } from '../../backups.ts';
 import type { BackupReport } from '../../report/backup.ts';
 import { planText } from '../../report/restore-plan.ts';
-import { isAccessible } from '../../servers/tool.ts';
+import { openNotes, runJob } from '../../runner/job.ts';
+import { isAccessible } from '../../runner/tool.ts';
 import { freeBytes } from '../../store/room.ts';
 import { readRepositoryCatalog, type Stored } from '../catalog.ts';
 import { verifierAmong } from '../members.ts';
@@ -15,12 +17,10 @@ import { isPrimary } from '../take.ts';
 import { type End, routeTo } from '../timelines.ts';
 import { programOf, runAsServer, writeAsServer } from '../tool.ts';
 import { causeOf } from './backup.ts';
-import { type OpenRepository, readVerifyNotes, verifyNotesPath, withServiceLock, writeNote } from './open.ts';
+import { type OpenRepository, readVerifyNotes, verifyJobOf, withServiceLock } from './open.ts';
 
-export interface RestoreRequest {
-  readonly id: string | undefined;
+export interface RepositoryRestore extends RestoreRequest {
   readonly to: End;
-  readonly doing: (words: string) => void;
 }
 
 /** The socket directory of a scratch server. */
@@ -43,10 +43,10 @@ const needPlace = async (open: OpenRepository, parent: string): Promise<void> =>
 
 export const verifyRepositoryBackup = (
   open: OpenRepository,
-  wanted: RestoreRequest,
+  wanted: RepositoryRestore,
   scratch = open.repository.scratch,
-): Promise<BackupReport> =>
-  withServiceLock(open, 'proof', async () => {
+): Promise<BackupReport | undefined> =>
+  runJob(open, verifyJobOf(open), async (notes) => {
     const { backup, timeline } = await routeTo(open, await readRepositoryCatalog(open), wanted);
     const { id } = backup;
     const directory = join(resolve(scratch), `hostkeel-proof-${open.service}`);
@@ -54,18 +54,15 @@ export const verifyRepositoryBackup = (
     const restore: Restore = { ...open, ...wanted, ...places, backup, timeline };
     await needPlace(open, dirname(directory));
     const status = await readVerifyNotes(open);
-    await writeNote(verifyNotesPath(open), { ...status, proving: { id, at: Date.now(), scratch } });
+    await notes.write({ ...status, proving: { id, at: Date.now(), scratch } });
     try {
       const { tables, reached } = await restoreWith(restore, (at) => readAll(open, at));
-      await writeNote(verifyNotesPath(open), {
-        ...status,
-        failed: undefined,
-        proved: { id, at: Date.now() },
-      });
+      const { failed: _, ...passed } = status;
+      await notes.write({ ...passed, proved: { id, at: Date.now() } });
       return { ...open.report([backup]), tables, ...untilOf(backup, wanted.to, reached) };
     } catch (error) {
       const failed = { id, at: Date.now(), because: causeOf(error) };
-      await writeNote(verifyNotesPath(open), open.signal.aborted ? status : { ...status, failed });
+      await notes.write(open.signal.aborted ? status : { ...status, failed });
       throw error;
     } finally {
       await discard(restore);
@@ -76,12 +73,10 @@ export const verifyRepositoryBackup = (
 const restShare = 8;
 
 /** Undefined if none is due, or there is no backup yet. */
-export const verifyIfDue = async (
-  open: OpenRepository,
-  doing: RestoreRequest['doing'],
-): Promise<BackupReport | undefined> => {
+export const verifyIfDue = async (open: OpenRepository, doing: Doing): Promise<BackupReport | undefined> => {
   const { verify } = open.repository;
   if (verify === undefined) return undefined;
+  const notes = await openNotes(open, verifyJobOf(open));
   const status = await readVerifyNotes(open);
   const members = await open.members();
   const verifier = verifierAmong(members, {
@@ -89,7 +84,7 @@ export const verifyIfDue = async (
     failedAt: status.failed?.at ?? 0,
   });
   const idle = verifier === members.self ? undefined : `it is the turn of ${verifier}`;
-  await writeNote(verifyNotesPath(open), { ...status, idle });
+  await notes.write({ ...status, idle });
   if (idle !== undefined) return undefined;
   const isWithin = (then: { readonly at: number } | undefined, ms: number): boolean =>
     then !== undefined && then.at <= status.at && status.at - then.at < ms;
@@ -100,7 +95,7 @@ export const verifyIfDue = async (
   )
     return undefined;
   const { backups } = await readRepositoryCatalog(open).catch(async (error: unknown) => {
-    await writeNote(verifyNotesPath(open), { ...status, unseen: { at: status.at, because: causeOf(error) } });
+    await notes.write({ ...status, unseen: { at: status.at, because: causeOf(error) } });
     throw error;
   });
   return backups.length === 0
@@ -130,7 +125,7 @@ const writeSettings = async (
 
 export const restoreInto = (
   open: OpenRepository,
-  wanted: RestoreRequest,
+  wanted: RepositoryRestore,
   given: string,
   isDry: boolean,
 ): Promise<BackupReport> =>

@@ -1,19 +1,20 @@
 /** `agent rewind` for a cluster with pgBackRest. The agents carry it out (the rewind rule in docs/internals/protocol.md). */
+
 import { beginText } from '../../../config/begin.ts';
 import { nextIncarnation } from '../../../model/rewind.ts';
-import { checkClusterCanRewind, writeRewindOrder } from '../../jobs/rewind-order.ts';
-import type { BackupOptions } from '../../jobs/target.ts';
+import type { BackupOptions, RewindRequest } from '../../backups.ts';
 import type { ClusterRewindReport } from '../../report/rewind.ts';
+import { checkClusterCanRewind, writeRewindOrder } from '../../rewind-order.ts';
 import { notPrimary, primaryAmong } from '../members.ts';
 import { discard, restoreWith } from '../restore.ts';
 import { type OpenRepository, withServiceLock } from './open.ts';
-import { planRewind, restoreFor, type Wanted } from './rewind.ts';
+import { planRewind, restoreFor } from './rewind.ts';
 
 /** Plans the rewind. Its only side effect is to archive WAL. */
 export const planClusterRewind = async (
   options: BackupOptions,
   open: OpenRepository,
-  wanted: Wanted,
+  wanted: RewindRequest,
 ): Promise<ClusterRewindReport> => {
   const { incarnation } = await checkClusterCanRewind(options);
   const members = await open.members();
@@ -26,7 +27,7 @@ export const planClusterRewind = async (
 export const orderClusterRewind = (
   options: BackupOptions,
   open: OpenRepository,
-  { plan, by, ...wanted }: Wanted & { readonly plan: ClusterRewindReport; readonly by: string },
+  { plan, by, ...wanted }: RewindRequest & { readonly plan: ClusterRewindReport; readonly by: string },
 ): Promise<void> =>
   withServiceLock(open, 'rewind', async () => {
     const restore = await restoreFor(open, { ...wanted, id: plan.backup });

@@ -2,6 +2,7 @@
  * `agent rewind` with pgBackRest. It restores beside the running server, and hands the data to the agent by one rename. Before that
  * rename a kill changes nothing; after it the agent goes on by itself.
  */
+
 import { readdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { syncDirectory } from '../../../host/files/atomic.ts';
@@ -10,18 +11,17 @@ import { messageOf } from '../../../lib/message.ts';
 import { OperatorError } from '../../../model/errors.ts';
 import { docPage } from '../../../model/remedies.ts';
 import { rewindNames } from '../../../model/repository.ts';
+import type { RewindRequest } from '../../backups.ts';
 import type { ServiceRewindReport } from '../../report/rewind.ts';
-import { isAccessible } from '../../servers/tool.ts';
+import { isAccessible } from '../../runner/tool.ts';
 import { readRepositoryCatalog } from '../catalog.ts';
 import { needRoom, type Restore, restoreWith } from '../restore.ts';
 import { tablespacesOf } from '../tablespaces.ts';
 import { archiveNow, isPrimary } from '../take.ts';
-import { type End, routeTo } from '../timelines.ts';
+import { routeTo } from '../timelines.ts';
 import { claim } from './begin.ts';
 import { type OpenRepository, withServiceLock } from './open.ts';
-import { type RestoreRequest, runtimeOf } from './restore.ts';
-
-export type Wanted = RestoreRequest & { readonly to: End & {} };
+import { runtimeOf } from './restore.ts';
 
 const beside = ({ repository }: OpenRepository, name: string): string =>
   join(dirname(repository.server.datadir), name);
@@ -31,7 +31,7 @@ const archiveIfUp = async (open: OpenRepository): Promise<void> => {
   if (await isPrimary(open)) await archiveNow(open);
 };
 
-export const restoreFor = async (open: OpenRepository, wanted: Wanted): Promise<Restore> => {
+export const restoreFor = async (open: OpenRepository, wanted: RewindRequest): Promise<Restore> => {
   const { service, repository } = open;
   if (await isAccessible(beside(open, rewindNames.ready)))
     throw new OperatorError('refused', `a rewind of ${service} waits for its agent`, 'agent status');
@@ -60,7 +60,10 @@ export const restoreFor = async (open: OpenRepository, wanted: Wanted): Promise<
 };
 
 /** Plans the rewind. Its only side effect is to archive WAL. */
-export const planRewind = async (open: OpenRepository, wanted: Wanted): Promise<ServiceRewindReport> => {
+export const planRewind = async (
+  open: OpenRepository,
+  wanted: RewindRequest,
+): Promise<ServiceRewindReport> => {
   const restore = await restoreFor(open, wanted);
   await needRoom(restore);
   const { to } = wanted;
@@ -74,7 +77,7 @@ export const planRewind = async (open: OpenRepository, wanted: Wanted): Promise<
   };
 };
 
-export const orderRewind = (open: OpenRepository, wanted: Wanted): Promise<void> =>
+export const orderRewind = (open: OpenRepository, wanted: RewindRequest): Promise<void> =>
   withServiceLock(open, 'rewind', async () => {
     const restore = await restoreFor(open, wanted);
     const { directory } = restore;

@@ -4,8 +4,8 @@ import { clustered, parseSelection, type Selection } from '../../../fleet/hosts.
 import type { Fleet } from '../../../fleet/port.ts';
 import { safe } from '../../../fleet/text.ts';
 import { parseDuration, showDuration } from '../../../lib/quantity.ts';
+import { UsageError } from '../../../model/usage-error.ts';
 import { type CommandContext, optionList, optionText } from '../../command.ts';
-import { UsageError } from '../../usage-error.ts';
 
 type Given = Pick<CommandContext, 'options'>;
 

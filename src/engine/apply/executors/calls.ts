@@ -4,6 +4,7 @@ import type { Http, HttpAnswer } from '../../../host/http/port.ts';
 import type { Sql } from '../../../host/sql/port.ts';
 import { showDuration } from '../../../lib/quantity.ts';
 import { OperatorError, ProviderError } from '../../../model/errors.ts';
+import { withNotes } from '../../../model/note.ts';
 import type { StepOf } from '../../../model/step.ts';
 import type { Cloud } from '../../../providers/cloud/port.ts';
 import type { RoleStore } from '../../../providers/role-store/port.ts';
@@ -133,7 +134,7 @@ export const callExecutors = ({
   'state.note': async ({ patch, notes, renamed }) => ({
     changed: true,
     record: (state) => {
-      const noted = { ...state, ...patch, notes: { ...state.notes, ...notes } };
+      const noted = withNotes({ ...state, ...patch }, notes);
       return renamed === undefined ? noted : withRenamed(noted, renamed);
     },
   }),

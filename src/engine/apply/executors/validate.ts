@@ -1,9 +1,11 @@
 /** Runs the server's binary to validate new settings before they replace the current ones. */
+
 import type { Processes } from '../../../host/processes/port.ts';
 import type { Sql } from '../../../host/sql/port.ts';
 import { messageOf } from '../../../lib/message.ts';
-import type { JsonObject } from '../../../model/json.ts';
+import { withNotes } from '../../../model/note.ts';
 import type { StepOf } from '../../../model/step.ts';
+import { validationNote } from '../../../model/validation-note.ts';
 import { type Executors, type StepContext, within } from '../executor.ts';
 
 /** Timeout of the validation, ms. It takes one second, and longer on a busy machine. */
@@ -63,11 +65,10 @@ export const validationExecutors = ({
       }),
       known(sql, step, context).catch(() => null),
     ]);
-    // `said` is the stored name of the validator's errors and warnings.
-    const note: JsonObject = { lines: step.lines, said: output, known: names };
+    const note = validationNote(step.note).value({ lines: step.lines, said: output, known: names });
     return {
       changed: true,
-      record: (state) => ({ ...state, notes: { ...state.notes, [step.note]: note } }),
+      record: (state) => withNotes(state, { [step.note]: note }),
     };
   },
 });

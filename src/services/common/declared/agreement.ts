@@ -2,16 +2,26 @@
  * Members read the configuration and the secret at different times. A primary changes what exists only if they agree, so that a
  * successor with an older version neither locks clients out nor brings back a password or a privilege. Pure.
  */
+
+import * as z from 'zod';
 import { newestVoters } from '../../../cluster/voters/listed.ts';
 import type { BaseFacts } from '../../../engine/profile/profile.ts';
-import { isFields } from '../../../lib/json.ts';
 import type { PeerAnswer } from '../../../model/peer.ts';
 import { lastKnown } from '../../../model/reading.ts';
+import { declareReport, hasService } from '../../../model/report.ts';
 import { deriveSecret, type SecretBundle } from '../../../model/secret.ts';
 import { passwordTag } from '../../../tls/keys.ts';
 import type { Difference } from './difference.ts';
 
-/** An id of each declaration, by `user/NAME` or `database/NAME`. Null while the member cannot read the secret. */
+export const declaredReport = declareReport('A database with declared users', {
+  declared: z
+    .record(z.string(), z.string())
+    .nullable()
+    .describe(
+      'an id of each declaration, by `user/NAME` or `database/NAME`; null while it cannot read the secret',
+    ),
+});
+
 export type Versions = { readonly [subject: string]: string } | null;
 
 /** Keyed with `peer`, so that nobody without it can try guesses at a password. */
@@ -38,13 +48,11 @@ const objectionTo = (
   { peers, roles }: Pick<BaseFacts, 'peers' | 'roles'>,
 ): string | undefined => {
   if (own === null) return 'this host cannot read the secret';
-  const versionsIn = ({ status }: PeerAnswer) => {
-    const published = status?.services[service];
-    return published === undefined ? null : published['declared'];
-  };
+  const versionsIn = ({ status }: PeerAnswer) =>
+    hasService(status, service) ? declaredReport.anyAge(status, service).declared : null;
   const differing = peers.filter((peer) => {
     const versions = versionsIn(peer);
-    return isFields(versions) && subject in versions && versions[subject] !== own[subject];
+    return versions && subject in versions && versions[subject] !== own[subject];
   });
   if (differing.length > 0)
     return `the configuration or the secret differs on ${differing.map(({ status, instance }) => status?.about?.hostname ?? instance).join(', ')}`;

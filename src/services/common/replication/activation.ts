@@ -6,7 +6,7 @@ import { effectOf } from '../../../model/state.ts';
 import type { Want } from '../../../model/want.ts';
 import type { Decided } from './driver.ts';
 import { leaseWait } from './lease-wait.ts';
-import { inIncarnation, roleNotes } from './notes.ts';
+import { inIncarnation, openingNote, unattachedNote } from './notes.ts';
 import { roleStage } from './role-stages.ts';
 import { effected, note } from './steps.ts';
 export const noteActivation = (
@@ -17,8 +17,8 @@ export const noteActivation = (
 ): Want => {
   const { service, local, incarnation } = role;
   const notes = {
-    [roleNotes.opening(service)]: { epoch, start: local.start, phase },
-    ...(phase === 'open' ? { [roleNotes.unattached(service)]: inIncarnation(facts, { epoch }) } : {}),
+    ...openingNote(service).write({ epoch, start: local.start, phase }),
+    ...(phase === 'open' && unattachedNote(service).write(inIncarnation(facts, { epoch }))),
   };
   const because =
     phase === 'opening'

@@ -2,10 +2,12 @@
  * Stage `<service>/voters`: in a cluster without Orchestrator, the primary's agent changes the voters (members and voters in
  * docs/internals/protocol.md). Pure.
  */
+
 import { highestClaim } from '../../../cluster/record/epochs.ts';
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
-import { peerOf, publishedBy, publishedIn } from '../../../failover/role/voters.ts';
+import { serverReport } from '../../../failover/role/server-report.ts';
 import type { Facts } from '../../../model/facts.ts';
+import { peerStatus } from '../../../model/peer.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { DesiredStage, Want } from '../../../model/want.ts';
 import { sideStage } from '../desired-stage.ts';
@@ -20,12 +22,13 @@ const wantsOf = (stage: string, { service, config: { cluster } }: Input, facts: 
   if (self === undefined || members.kind === 'unknown' || roles.kind === 'unknown') return [];
   const isPrimary =
     highestClaim(roles.value)?.holder.instance === self.instance &&
-    publishedIn(published?.[service]).readOnly === false;
+    serverReport.own(facts, service).readOnly === false;
   if (!isPrimary || facts.switchover !== undefined || peers.some(({ status }) => status?.switchover))
     return [];
   const { incarnation } = members.value;
   const replicas = peers.filter(
-    ({ instance }) => publishedBy(peerOf(facts, instance), service).replicatesFrom === self.address,
+    ({ instance }) =>
+      serverReport.fresh(peerStatus(facts, instance), service).replicatesFrom === self.address,
   );
   return votersWants({
     stage,

@@ -7,13 +7,14 @@
  * It runs twice if the agent crashes after it has finished but before that is recorded.
  */
 
-import { isDeepStrictEqual } from 'node:util';
 import { highestClaim } from '../../../cluster/record/epochs.ts';
 import { formerAddressOf } from '../../../cluster/voters/listed.ts';
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import { showDuration } from '../../../lib/quantity.ts';
 import type { Facts } from '../../../model/facts.ts';
+import { field } from '../../../model/fields.ts';
 import type { Member, MemberList } from '../../../model/membership.ts';
+import { declareNote, isNoted } from '../../../model/note.ts';
 import { type Known, lastKnown } from '../../../model/reading.ts';
 import type { ClaimEntry } from '../../../model/roles.ts';
 import { type EffectRecord, type EffectRef, effectOf } from '../../../model/state.ts';
@@ -23,7 +24,7 @@ import { type ActionEnvironment, fillArguments } from './actions.ts';
 import type { ServerView } from './driver.ts';
 import type { FollowUpOptions } from './follow-up-options.ts';
 import { roleTag, tagsOf } from './follow-up-options.ts';
-import { roleNotes } from './notes.ts';
+import { epochFields } from './notes.ts';
 import { recordedRole } from './recorded-role.ts';
 import { dnsNameOf } from './route53.ts';
 import { effected, note } from './steps.ts';
@@ -113,6 +114,15 @@ const tagWants = (
     });
 };
 
+export const route53Note = declareNote('<service>.route53', 'What this host last wrote to Route 53', {
+  zone: field.text('the hosted zone'),
+  name: field.text('the name of the record'),
+  cluster: field.text('its owner'),
+  ...epochFields('of the primary'),
+  address: field.text('of this host'),
+  ttl: field.number('in seconds'),
+});
+
 /** The note holds what was written, so that a change of the options is written in the same epoch too. */
 const dnsWants = (
   stage: string,
@@ -126,13 +136,13 @@ const dnsWants = (
   const { zone, name } = dnsNameOf(options.route53);
   const owner = { cluster: config.cluster.name, incarnation, epoch: entry.epoch };
   const record = { zone, name, ...owner, address, ttl: options.route53.ttl_seconds };
-  const key = roleNotes.route53(service);
-  if (isDeepStrictEqual(facts.state.notes[key], record)) return [];
+  const notes = route53Note(service).write(record);
+  if (isNoted(facts.state, notes)) return [];
   const because = `epoch ${entry.epoch} is active`;
   const step = { id: `${stage}/dns.point/${name}`, because, effect: refOf(writing, `route53 ${name}`) };
   return [
     { kind: 'do', step: { ...step, kind: 'dns.point', record: { ...record, region } } },
-    note(stage, 'written', { notes: { [key]: record } }, `${name} points to this host`),
+    note(stage, 'written', { notes }, `${name} points to this host`),
   ];
 };
 

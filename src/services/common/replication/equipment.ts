@@ -1,12 +1,15 @@
 /** Compares what a server is equipped with to what its data and the primary need. Pure. */
+
 import * as z from 'zod';
 import { lastActivated } from '../../../cluster/record/epochs.ts';
 import { seriesOf } from '../../../failover/election/candidates.ts';
-import { publishedIn } from '../../../failover/role/voters.ts';
+import { serverReport } from '../../../failover/role/server-report.ts';
 import { sha256 } from '../../../lib/sha256.ts';
 import type { Facts } from '../../../model/facts.ts';
-import type { JsonObject } from '../../../model/json.ts';
+import { peerStatus } from '../../../model/peer.ts';
 import { lastKnown } from '../../../model/reading.ts';
+import type { Published } from '../../../model/report.ts';
+import { declareReport } from '../../../model/report.ts';
 
 /** Each item is named for people: `plugin ed25519`, `library pg_cron`. */
 export interface Equipment {
@@ -21,11 +24,12 @@ export interface Equipment {
   readonly settings: { readonly [name: string]: string };
 }
 
-/** A primary's. Settings go by digests, because a value may hold a password. */
-const standardShape = z.object({
-  needs: z.array(z.string()),
-  zones: z.number(),
-  settings: z.record(z.string(), z.string()),
+export const equipmentReport = declareReport('A primary', {
+  standard: z
+    .object({ needs: z.array(z.string()), zones: z.number(), settings: z.record(z.string(), z.string()) })
+    .describe(
+      'what a successor must offer, how many time zones it knows, and digests of its settings, which may hold passwords',
+    ),
 });
 
 const digestsOf = ({ settings }: Equipment) =>
@@ -44,24 +48,28 @@ export const publishEquipment = (
   { roles, peers, publishedBefore }: Facts,
   own: Equipment | undefined,
   server: { readonly readOnly: boolean } | undefined,
-): JsonObject => {
+): Published => {
   const record = lastKnown(roles)?.value;
   const holder = record && lastActivated(record)?.holder.instance;
-  const primary = peers.find(({ instance }) => instance === holder)?.status?.services[service];
-  const standard = standardShape.safeParse(primary?.['standard']).data;
-  const listed = (lacks: readonly string[], differs: readonly string[] = []): JsonObject => ({
-    ...(lacks.length > 0 && { lacks: [...new Set(lacks)].slice(0, mostShown) }),
-    ...(differs.length > 0 && { differs: differs.slice(0, mostShown) }),
-  });
+  const primary = peerStatus({ peers }, holder);
+  const { standard } = equipmentReport.anyAge(primary, service);
+  const listed = (lacks: readonly string[], differs: readonly string[] = []): Published =>
+    serverReport.write({
+      lacks: lacks.length > 0 ? [...new Set(lacks)].slice(0, mostShown) : undefined,
+      differs: differs.length > 0 ? differs.slice(0, mostShown) : undefined,
+    });
   if (own !== undefined && server?.readOnly === false)
     return {
       ...listed(own.missing),
-      standard: { needs: [...own.needs], zones: own.zones, settings: digestsOf(own) },
+      ...equipmentReport.write({
+        standard: { needs: own.needs, zones: own.zones, settings: digestsOf(own) },
+      }),
     };
-  const before = publishedIn(publishedBefore?.[service]);
+  const before = serverReport.own({ published: publishedBefore }, service);
   if (own === undefined || standard === undefined) return listed([...(own?.missing ?? []), ...before.lacks]);
   // Another series has other plugins and defaults.
-  if (seriesOf(before.version) !== seriesOf(publishedIn(primary).version)) return listed(own.missing);
+  if (seriesOf(before.version) !== seriesOf(serverReport.anyAge(primary, service).version))
+    return listed(own.missing);
   const digests = digestsOf(own);
   return listed(
     [

@@ -10,7 +10,7 @@ import type { Facts } from '../../../model/facts.ts';
 import type { Fenceable, Guarded, GuardedView } from '../../../model/lease.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { ServerView } from './driver.ts';
-import { parseActivationNote, roleNotes } from './notes.ts';
+import { activationIn, openingNote } from './notes.ts';
 
 /**
  * The highest epoch if the record gives it to this server, 0 if another server holds it. An older reading will do, since
@@ -76,8 +76,8 @@ export const guardedOf = (
   means: Omit<Fenceable, 'start'> & Pick<Guarded, 'semiSync' | 'probe'>,
 ): GuardedView => {
   const unguarded = opened === undefined && isSeenReadOnly(observed) ? undefined : 'unknown';
-  const key = roleNotes.opening(service);
-  const noted = parseActivationNote(facts.state.notes[key]);
+  const { key, value } = openingNote(service);
+  const noted = activationIn(facts.state, service);
   // If the unit cannot be read in this pass, assume that it is still the noted start.
   const start = observed.unit.kind === 'known' ? observed.unit.value.invocation : noted?.start;
   if (start === undefined || start === '') return unguarded;
@@ -89,7 +89,7 @@ export const guardedOf = (
   // With fast fencing, a server that the arbiter made writable has no time limit.
   const isUnclaimed = epoch === 0 && recorded === 0 && fencing === 'strict';
   if (open === undefined || !mayOpen || (epoch === 0 && !isUnclaimed)) return unguarded;
-  const note = (phase: ActivationNote['phase']) => ({ epoch, start, phase });
+  const note = (phase: ActivationNote['phase']) => value({ epoch, start, phase });
   return {
     service,
     epoch,

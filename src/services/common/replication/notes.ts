@@ -1,42 +1,77 @@
 /** The agent's notes about its server's role. Pure. */
 
+import * as z from 'zod';
 import type { BaseFacts } from '../../../engine/profile/profile.ts';
 import type { ActivationNote } from '../../../failover/role/types.ts';
-import type { JsonObject } from '../../../model/json.ts';
+import { field } from '../../../model/fields.ts';
+import { declareNote } from '../../../model/note.ts';
 import { lastKnown } from '../../../model/reading.ts';
-export const roleNotes = {
-  opening: (service: string): string => `${service}.opening`,
-  /** The replica holds every commit that it acknowledged. */
-  witness: (service: string): string => `${service}.witness`,
-  /** The server was the primary of this epoch, and has not replicated since. It outlives the old primary's repair. */
-  unattached: (service: string): string => `${service}.unattached`,
-  /** The switchover for which the primary has tried to become read-only. */
-  resigning: (service: string): string => `${service}.resigning`,
-  /** What this host last wrote to Route 53. */
-  route53: (service: string): string => `${service}.route53`,
-} as const;
+import type { AgentState } from '../../../model/state.ts';
+/** Epochs start again in each incarnation, so a note of another one says nothing. */
+export const epochFields = (meaning: string) => ({
+  epoch: field.number(meaning),
+  incarnation: field.text('to which the epoch belongs'),
+});
 
-export const parseActivationNote = (note: JsonObject | undefined): ActivationNote | undefined => {
-  const { epoch, start, phase } = note ?? {};
-  return typeof epoch === 'number' &&
-    typeof start === 'string' &&
-    (phase === 'opening' || phase === 'open' || phase === 'closed')
-    ? { epoch, start, phase }
-    : undefined;
+export const openingNote = declareNote('<service>.opening', 'The activation of this server as the primary', {
+  epoch: field.number('in which it is activated'),
+  start: field.text("systemd's id of the server's start"),
+  phase: z
+    .enum(['opening', 'open', 'closed'])
+    .describe('before it is writable, after that, and after the agent has fenced it'),
+  since: z.number().exactOptional().describe('when the guard fenced it, Unix ms'),
+  because: z.string().exactOptional().describe('why the guard did'),
+});
+
+export const witnessNote = declareNote(
+  '<service>.witness',
+  'The replica holds every commit that it acknowledged',
+  {
+    ...epochFields('in which it does'),
+    voters: field.number('the number of the list of voters in force then'),
+    marks: z
+      .array(z.string())
+      .describe('of its relay log or data; while one of them stays, nothing received since is lost'),
+    needs: field.text('what the primary had then, which includes all that the replica acknowledged before'),
+  },
+);
+
+export const unattachedNote = declareNote(
+  '<service>.unattached',
+  "The server was the primary, and has not replicated since; the note outlives the server's repair",
+  epochFields('which it held'),
+);
+
+export const resigningNote = declareNote(
+  '<service>.resigning',
+  'The primary has tried to become read-only for a switchover',
+  {
+    id: field.text('of the switchover'),
+  },
+);
+
+export const activationIn = (
+  state: Pick<AgentState, 'notes'>,
+  service: string,
+): ActivationNote | undefined => {
+  const noted = openingNote(service).whole(state);
+  return noted && { epoch: noted.epoch, start: noted.start, phase: noted.phase };
 };
 
-/** Notes name epochs, so those of another incarnation say nothing. */
-export const inIncarnation = ({ members }: BaseFacts, note: JsonObject): JsonObject => ({
+export const inIncarnation = <T extends object>({ members }: BaseFacts, note: T) => ({
   ...note,
   incarnation: lastKnown(members)?.value.incarnation ?? '',
 });
 
-export const noteOf = ({ state, members }: BaseFacts, key: string): JsonObject | undefined => {
-  const note = state.notes[key];
-  const isOurs = note?.['incarnation'] === lastKnown(members)?.value.incarnation;
-  return isOurs && typeof note?.['epoch'] === 'number' ? note : undefined;
+/** Undefined unless the note is whole, and of this incarnation. */
+export const currentNote = <T extends { readonly incarnation: string }>(
+  { state, members }: BaseFacts,
+  note: { whole(state: AgentState): T | undefined },
+): T | undefined => {
+  const noted = note.whole(state);
+  return noted?.incarnation === lastKnown(members)?.value.incarnation ? noted : undefined;
 };
 
 /** Whether this host has not replicated since it was the primary. */
 export const isUnattached = (facts: BaseFacts, service: string): boolean =>
-  noteOf(facts, roleNotes.unattached(service)) !== undefined;
+  currentNote(facts, unattachedNote(service)) !== undefined;

@@ -5,7 +5,7 @@ import { clusterPause, describeClusterPause } from '../../../cluster/pause.ts';
 import { activationOf, clusterStatuses } from '../../../cluster/record/epochs.ts';
 import { newestVoters } from '../../../cluster/voters/listed.ts';
 import { isRunning, successorOf, unsettled } from '../../../failover/role/evidence.ts';
-import { publishedBy } from '../../../failover/role/voters.ts';
+import { serverReport } from '../../../failover/role/server-report.ts';
 import { pauseInForce } from '../../../model/state.ts';
 import type { Objection } from '../../../model/switchover.ts';
 import type { RebuildScope } from './rebuild-scope.ts';
@@ -132,7 +132,7 @@ const majority = (context: RebuildScope): readonly Objection[] => {
 const others = ({ facts, self, service, record }: RebuildScope): readonly Objection[] =>
   facts.peers.flatMap((peer) => {
     const name = nameOfVoter(peer);
-    const { replicatesFrom, passive } = publishedBy(peer, service);
+    const { replicatesFrom, passive, rebuilds } = serverReport.anyAge(peer?.status, service);
     // Nothing rests on a read replica.
     if (passive !== undefined && isJoiner({ record, self: peer })) return [];
     return [
@@ -142,7 +142,7 @@ const others = ({ facts, self, service, record }: RebuildScope): readonly Object
         'wait until its agent repoints it to the primary: agent explain on that host shows why it has not',
       ),
       ...ifSo(
-        peer.status?.services[service]?.['rebuilds'] === true,
+        rebuilds,
         `${name} is about to be rebuilt`,
         'rebuild one host at a time: try again when that host replicates from the primary',
       ),

@@ -4,7 +4,8 @@ import { clusterStatuses, highestClaim } from '../../../cluster/record/epochs.ts
 import { whyUnreadable } from '../../../cluster/record/unreadable.ts';
 import { addressOf, newestVoters } from '../../../cluster/voters/listed.ts';
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
-import { publishedBy, staleAfterMs } from '../../../failover/role/voters.ts';
+import type { ServerReport } from '../../../failover/role/server-report.ts';
+import { serverReport } from '../../../failover/role/server-report.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { RebuildDecision, RebuildPlan } from '../../../model/rebuild.ts';
@@ -24,14 +25,11 @@ export interface RebuildScope {
 type PeerContext = Pick<RebuildScope, 'facts' | 'service' | 'cluster' | 'incarnation'>;
 
 /** What an agent of this cluster publishes about its server; empty when its status is stale. */
-export const reportedBy = (context: PeerContext, instance: string): ReturnType<typeof publishedBy> => {
+export const reportedBy = (context: PeerContext, instance: string): ServerReport => {
   const peer = context.facts.peers.find((p) => p.instance === instance);
   const isSameCluster =
     clusterStatuses(peer === undefined ? [] : [peer], context.cluster, context.incarnation).length > 0;
-  return publishedBy(
-    isSameCluster && (peer?.status?.ageMs ?? 0) <= staleAfterMs ? peer : undefined,
-    context.service,
-  );
+  return serverReport.fresh(isSameCluster ? peer?.status : undefined, context.service);
 };
 
 export type NoPlan = Exclude<RebuildDecision, { readonly kind: 'plan' | 'well' }>;

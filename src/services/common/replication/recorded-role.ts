@@ -1,4 +1,5 @@
 /** This server's role according to the role record, for health checks and load balancers. Pure. */
+
 import {
   activationOf,
   clusterStatuses,
@@ -8,7 +9,8 @@ import {
 } from '../../../cluster/record/epochs.ts';
 import { addressOf } from '../../../cluster/voters/listed.ts';
 import type { BaseFacts } from '../../../engine/profile/profile.ts';
-import { executedWhileWritable, publishedBy } from '../../../failover/role/voters.ts';
+import { serverReport } from '../../../failover/role/server-report.ts';
+import { executedWhileWritable } from '../../../failover/role/voters.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Holder } from '../../../model/roles.ts';
 
@@ -57,7 +59,7 @@ export const recordedRole = (
   if (self === undefined) return { role: { kind: 'undecided', because: 'its data has no identity yet' } };
   if (sameHolder(top.holder, self)) return { role: { kind: 'writer', epoch: top.epoch } };
   const peer = base.peers.find((p) => p.instance === top.holder.instance);
-  const reported = publishedBy(peer, service);
+  const reported = serverReport.anyAge(peer?.status, service);
   const role: RecordedRole = {
     kind: 'replica',
     epoch: top.epoch,

@@ -4,11 +4,20 @@
  */
 
 import { countedMembers } from '../../../cluster/members/digest.ts';
+import {
+  arbiterRewoundNote,
+  readyToRewindNote,
+  rewindReport,
+  rewoundNote,
+} from '../../../cluster/reports/rewind.ts';
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
+import { serverReport } from '../../../failover/role/server-report.ts';
 import type { Facts } from '../../../model/facts.ts';
-import type { JsonObject } from '../../../model/json.ts';
+import { clearNotesOf } from '../../../model/note.ts';
+import { peerStatus } from '../../../model/peer.ts';
 import { lastKnown } from '../../../model/reading.ts';
-import { descendsFrom, notedRewind, rewindIn, rewindNotes } from '../../../model/rewind.ts';
+import type { Published } from '../../../model/report.ts';
+import { descendsFrom, rewindIn } from '../../../model/rewind.ts';
 import type { Rewind } from '../../../model/roles.ts';
 import type { DesiredStage, Want } from '../../../model/want.ts';
 import { ownStage } from '../desired-stage.ts';
@@ -24,21 +33,21 @@ const because = 'the cluster is rewound';
 export { because as rewound };
 
 /** Publishes this host's rewind status, for the agent that requested it and for those that wait for this host. */
-export const publishRewind = ({ state }: Facts): JsonObject => {
-  const ready = notedRewind(state, 'ready');
-  return { rewinds: true, ...(ready && { readyFor: ready.incarnation }) };
+export const publishRewind = ({ state }: Facts): Published => {
+  const ready = readyToRewindNote().whole(state);
+  return rewindReport.write({ rewinds: true, readyFor: ready?.incarnation });
 };
 
 /** What this incarnation starts from, if a rewind has created it. */
 export const beginOfRewind = ({ state, members }: Pick<Facts, 'state' | 'members'>): string | undefined => {
-  const rewind = notedRewind(state, 'entered');
+  const rewind = rewoundNote().whole(state);
   return rewind?.incarnation === lastKnown(members)?.value.incarnation ? rewind?.begin : undefined;
 };
 
 /** Undefined once no peer reports a writable server. */
 export const primaryStopWants = ({ service }: Input, facts: Facts): readonly Want[] | undefined => {
   const writable = facts.peers
-    .filter(({ status }) => status?.services[service]?.['readOnly'] === false)
+    .filter(({ status }) => serverReport.anyAge(status, service).readOnly === false)
     .map(({ instance }) => instance);
   return writable.length === 0
     ? undefined
@@ -65,7 +74,7 @@ const awaited = (
   const list = lastKnown(members)?.value;
   const isReady = (id: string): boolean =>
     id === lastKnown(identity)?.value.instance ||
-    peers.find(({ instance }) => instance === id)?.status?.services[service]?.['readyFor'] === incarnation;
+    rewindReport.anyAge(peerStatus({ peers }, id), service).readyFor === incarnation;
   return list === undefined
     ? ['the member list']
     : countedMembers(list)
@@ -75,8 +84,7 @@ const awaited = (
 
 /** Enters the next incarnation. The service's notes are cleared, because they name epochs, whose numbers start again. */
 const enterWants = ({ service }: Input, { state }: Facts, rewind: Rewind): readonly Want[] => {
-  const over = Object.keys(state.notes).filter((key) => key.startsWith(`${service}.`));
-  const notes = { ...Object.fromEntries(over.map((key) => [key, {}])), [rewindNotes.entered]: rewind };
+  const notes = { ...clearNotesOf(state, service), ...rewoundNote().write(rewind) };
   return [
     note(service, 'rewound', { notes }, because),
     command(service, 'restart-agent', ['systemctl', '--no-block', 'restart', 'hostkeel.service'], because),
@@ -91,13 +99,12 @@ const enterWants = ({ service }: Input, { state }: Facts, rewind: Rewind): reado
 
 const readyWants = (input: Input, facts: Facts, rewind: Rewind): readonly Want[] => {
   const { service } = input;
-  const isNoted = (which: keyof typeof rewindNotes): boolean =>
-    notedRewind(facts.state, which)?.incarnation === rewind.incarnation;
-  if (facts.arbiter !== undefined && !isNoted('arbiter'))
+  const isOfThisRewind = (noted: Rewind | undefined): boolean => noted?.incarnation === rewind.incarnation;
+  if (facts.arbiter !== undefined && !isOfThisRewind(arbiterRewoundNote().whole(facts.state)))
     return [waitFor('local', 'Orchestrator is stopped', ['its stage'], because)];
-  if (!isNoted('ready'))
+  if (!isOfThisRewind(readyToRewindNote().whole(facts.state)))
     return [
-      note(service, 'ready', { notes: { [rewindNotes.ready]: rewind } }, because),
+      note(service, 'ready', { notes: readyToRewindNote().write(rewind) }, because),
       waitFor('local', "the other agents can read this host's new status", ['the other agents'], because),
     ];
   const others = awaited(input, facts, rewind);

@@ -3,8 +3,8 @@
 import { decideVoters } from '../../../cluster/voters/voters.ts';
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import { decidePromotion } from '../../../failover/promotion/decide.ts';
+import { serverReport } from '../../../failover/role/server-report.ts';
 import type { RoleInput } from '../../../failover/role/types.ts';
-import { publishedIn } from '../../../failover/role/voters.ts';
 import type { Facts, Writability } from '../../../model/facts.ts';
 import type { PromotionDecision, PromotionRequest } from '../../../model/promotion.ts';
 import { pauseInForce } from '../../../model/state.ts';
@@ -28,7 +28,7 @@ export const roleInputOf = (input: ProfileInput<unknown>, facts: Facts, own: OfD
   local: {
     ...own.local,
     ...sinceOf(facts.writability?.[input.service]),
-    ...(publishedIn(facts.published?.[input.service]).lacks.length > 0 && { unequipped: true }),
+    ...(serverReport.own(facts, input.service).lacks.length > 0 && { unequipped: true }),
   },
   roles: facts.roles,
   voters: decideVoters(facts, input.config),

@@ -1,5 +1,7 @@
 /** Builders for the steps of the protocol that touch no server: entries of the record, and the agent's notes. Pure. */
+
 import type { RecordEntry } from '../../../cluster/record/entries.ts';
+import type { NoteWrites } from '../../../model/note.ts';
 import type { AgentState, EffectRef } from '../../../model/state.ts';
 import type { DoWant, Want } from '../../../model/want.ts';
 import { waitFor } from '../wants.ts';
@@ -26,7 +28,7 @@ export const note = (
   subject: string,
   content: {
     readonly patch?: Partial<Pick<AgentState, 'acknowledged' | 'recordRead' | 'closed'>>;
-    readonly notes?: AgentState['notes'];
+    readonly notes?: NoteWrites;
   },
   because: string,
 ): DoWant => ({

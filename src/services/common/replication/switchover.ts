@@ -1,13 +1,14 @@
 /** A server's part in a switchover by the agents (the election rule in docs/internals/protocol.md). Pure. */
 
 import { highestClaim } from '../../../cluster/record/epochs.ts';
+import { serverReport } from '../../../failover/role/server-report.ts';
 import type { Gtids } from '../../../failover/role/types.ts';
-import { peerOf, publishedBy } from '../../../failover/role/voters.ts';
 import type { SwitchoverOrder } from '../../../model/election.ts';
 import type { Facts } from '../../../model/facts.ts';
+import { peerStatus } from '../../../model/peer.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { ServerView } from './driver.ts';
-import { roleNotes } from './notes.ts';
+import { resigningNote } from './notes.ts';
 export const ordersIn = ({
   switchover,
   peers,
@@ -25,7 +26,7 @@ export const declinedOrder = (
   gtid: Gtids,
 ): string | undefined => {
   const orders = ordersIn(facts);
-  const tried = facts.state.notes[roleNotes.resigning(service)]?.['id'];
+  const tried = resigningNote(service).read(facts.state).id;
   if (!server.readOnly) return orders.find((order) => order.id === tried)?.id;
   const { outage } = facts.election ?? {};
   const self = lastKnown(facts.identity)?.value.instance;
@@ -33,7 +34,7 @@ export const declinedOrder = (
   const record = lastKnown(facts.roles)?.value;
   const top = record && highestClaim(record);
   if (order === undefined || top === undefined || outage?.cause !== 'closed') return undefined;
-  const { executed = '' } = publishedBy(peerOf(facts, top.holder.instance), service);
+  const { executed = '' } = serverReport.fresh(peerStatus(facts, top.holder.instance), service);
   const isLate = facts.at.mono - outage.causeSince >= catchUpMs;
   return isLate && !gtid.contains(server.executed, executed) ? order.id : undefined;
 };

@@ -1,15 +1,17 @@
 /** Decides from what the members publish how strict the accounts can be, and which are no longer used. Pure. */
+
 import { beganWithData } from '../../../cluster/record/epochs.ts';
+import { serviceReport } from '../../../cluster/reports/service.ts';
 import { isSecureByDefault } from '../../../failover/lossless/origin.ts';
-import { publishedBy, publishedIn } from '../../../failover/role/voters.ts';
+import { serverReport } from '../../../failover/role/server-report.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { LoginRow } from '../observed.ts';
 import type { RoleContext } from '../replication/desired/context.ts';
 import { wouldStall } from '../replication/desired/waiting.ts';
 import { tlsModeOf } from '../tls/mode.ts';
-import { isPlain, memberTlsIn } from '../tls/published.ts';
-import { clientLoginsIn, loginsIn } from './published.ts';
+import { isPlain, memberTlsIn, sqlClientReport } from '../tls/published.ts';
+import { clientLoginsReport, loginsReport } from './published.ts';
 import { type Requirement, requirementOn, strictest, weakest } from './requirement.ts';
 import type { AccountRules } from './wanted.ts';
 
@@ -24,13 +26,15 @@ const membersOf = ({ published, peers }: Facts): readonly Member[] => [
 /** A process that does not run will start with its host's current files. */
 const runningClients = (member: Member): readonly Requirement[] =>
   Object.values(member ?? {})
-    .filter((one) => 'sqlClient' in one)
-    .map((one) => clientLoginsIn(one)?.presents ?? 'none');
+    .filter((report) => sqlClientReport.decode(report).sqlClient !== undefined)
+    .map((report) => clientLoginsReport.decode(report).logins?.presents ?? 'none');
 
 /** Anything stricter would lock the member out. */
 const allowedBy = (member: Member, service: string): Requirement => {
-  const database = member?.[service];
-  const own = database?.['dialect'] === undefined ? 'x509' : (loginsIn(database)?.allows ?? 'none');
+  const status = member && { services: member };
+  const { dialect } = serverReport.anyAge(status, service);
+  const own =
+    dialect === undefined ? 'x509' : (loginsReport.anyAge(status, service).logins?.allows ?? 'none');
   return isPlain(member) ? 'none' : weakest([own, ...runningClients(member)]);
 };
 
@@ -43,7 +47,7 @@ const provedBy = (member: Member): Requirement => {
 
 /** Only a server that is in the cluster has anything to lose. One that joins must meet what the others meet. */
 const hasJoined = (member: Member, service: string): boolean => {
-  const { readOnly, lagSeconds } = publishedIn(member?.[service]);
+  const { readOnly, lagSeconds } = serverReport.anyAge(member && { services: member }, service);
   return readOnly === false || lagSeconds !== undefined;
 };
 
@@ -76,10 +80,9 @@ export const accountRules = (context: RoleContext): AccountRules => {
 };
 
 const mayUse = (member: Member, service: string, username: string): boolean =>
-  loginsIn(member?.[service])?.users?.includes(username) !== false ||
-  Object.values(member ?? {}).some(
-    (published) => published['keysPending'] === true || clientLoginsIn(published)?.current === false,
-  );
+  loginsReport.anyAge(member && { services: member }, service).logins?.users?.includes(username) !== false ||
+  serviceReport.ofEach(member).some(({ keysPending }) => keysPending) ||
+  clientLoginsReport.ofEach(member).some(({ logins }) => logins?.current === false);
 
 /** The accounts that were replaced, once every member says that it has the new logins. */
 export const unusedLogins = ({ input, facts, present }: RoleContext): readonly LoginRow[] =>
@@ -95,8 +98,8 @@ export const waitsToSwitch = ({ input: { service }, facts, present }: RoleContex
   lastKnown(facts.secrets)?.value.credentials['replication-other'] !== undefined &&
   facts.peers.some(
     (peer) =>
-      loginsIn(peer.status?.services[service])?.switches === true &&
-      publishedBy(peer, service).passive === undefined &&
+      loginsReport.anyAge(peer.status, service).logins?.switches === true &&
+      serverReport.anyAge(peer?.status, service).passive === undefined &&
       (peer.instance < present.role.self.instance ||
-        publishedBy(peer, service).durability?.acknowledges === false),
+        serverReport.anyAge(peer?.status, service).durability?.acknowledges === false),
   );

@@ -2,18 +2,21 @@
  * Tracks up to when the other members and the log archive have this server's writes, from the agents' status and from what
  * the backup runs stored.
  */
+
 import { clusterStatuses } from '../../../cluster/record/epochs.ts';
 import { newestVoters } from '../../../cluster/voters/listed.ts';
 import type { BaseFacts, ProfileInput, ServicePorts } from '../../../engine/profile/profile.ts';
-import { publishedBy, staleAfterMs } from '../../../failover/role/voters.ts';
+import { serverReport } from '../../../failover/role/server-report.ts';
 import type { Sql } from '../../../host/sql/port.ts';
 import type { ArchiveJobStatus } from '../../../model/archive-status.ts';
 import type { BackupJobStatus } from '../../../model/backup-status.ts';
 import type { PeerAnswer } from '../../../model/peer.ts';
 import { lastKnown } from '../../../model/reading.ts';
+import { isFreshStatus } from '../../../model/report.ts';
+import { copiesReport } from '../datadir/report.ts';
+import { logsNote } from '../notes.ts';
 import type { Lacking } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
-import { noteKeys } from '../replication/desired/role-input.ts';
 import { readArchiveStatus, readBackupStatus } from './check.ts';
 
 type Input = ProfileInput<MysqlOptions>;
@@ -27,7 +30,7 @@ export const backupOn = 'the backup on ';
 
 /** Another member's lag in ms; undefined while it does not replicate or does not report a lag. */
 const behindOf = (peer: PeerAnswer | undefined, service: string): number | undefined => {
-  const { readOnly, lagSeconds, delaySeconds = 0 } = publishedBy(peer, service);
+  const { readOnly, lagSeconds, delaySeconds = 0 } = serverReport.fresh(peer?.status, service);
   if (readOnly === false) return 0;
   return lagSeconds === undefined ? undefined : Math.max(lagSeconds, delaySeconds) * 1_000;
 };
@@ -59,7 +62,7 @@ export const lackingMembers = (
 ): Lacking => {
   const incarnation = lastKnown(base.members)?.value.incarnation ?? '';
   const heard = base.peers.filter((peer) =>
-    clusterStatuses([peer], config.cluster.name, incarnation).some(({ ageMs = 0 }) => ageMs <= staleAfterMs),
+    clusterStatuses([peer], config.cluster.name, incarnation).some(isFreshStatus),
   );
   const now = base.at.wall;
   const unseen = before === undefined ? 0 : now;
@@ -68,7 +71,7 @@ export const lackingMembers = (
     const behind = behindOf(peer, service);
     if (behind !== undefined) return [[instance, now - behind]];
     const backup = `${backupOn}${instance}`;
-    const made = peer?.status?.services[service]?.['lacksSince'] ?? before?.[backup];
+    const made = copiesReport.fresh(peer?.status, service).lacksSince ?? before?.[backup];
     // The clock may have been ahead then.
     const last = Math.min(before?.[instance] ?? unseen, now);
     return [[instance, last], ...(typeof made === 'number' ? [[backup, Math.min(made, now)] as const] : [])];
@@ -105,18 +108,13 @@ export const unstored = (
 
 /** Without a note, this host and its peers may have been off for a long time, so it is unknown what the peers have. */
 const isFirstObservation = ({ state }: Pick<BaseFacts, 'state'>, service: string): boolean => {
-  const { since, purged } = state.notes[noteKeys.logs(service)] ?? {};
-  return purged === undefined && Object.keys(Object(since)).length === 0;
+  const { since, purged } = logsNote(service).read(state);
+  return purged === undefined && Object.keys(since).length === 0;
 };
 
 /** The times from the agent's saved note, for a process that has just started. */
-export const notedLacking = ({ state }: Pick<BaseFacts, 'state'>, service: string): Lacking => {
-  const { since } = state.notes[noteKeys.logs(service)] ?? {};
-  const entries = typeof since === 'object' && since !== null ? Object.entries(since) : [];
-  return Object.fromEntries(
-    entries.filter((entry): entry is [string, number] => typeof entry[1] === 'number'),
-  );
-};
+export const notedLacking = ({ state }: Pick<BaseFacts, 'state'>, service: string): Lacking =>
+  logsNote(service).read(state).since;
 
 /** This process's last result, by SQL client and socket. */
 const cache = new WeakMap<Sql, Map<string, Lacking>>();

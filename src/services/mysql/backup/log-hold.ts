@@ -6,9 +6,10 @@
 import type { BaseFacts, ProfileInput } from '../../../engine/profile/profile.ts';
 import { copyReserve } from '../../../model/copy.ts';
 import { lastKnown } from '../../../model/reading.ts';
+import { logsNote } from '../notes.ts';
 import type { DatadirState, Observed, OldLog, SourceLogs } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
-import { markerOf, noteKeys } from '../replication/desired/role-input.ts';
+import { markerOf } from '../replication/desired/role-input.ts';
 import type { LogHoldMessages } from '../verdicts.ts';
 import { ageOf } from './expiry.ts';
 import { type LogNeed, logNeeds } from './logs-needed.ts';
@@ -106,13 +107,8 @@ export interface Purged extends OldLog {
   readonly gone?: number;
 }
 
-export const notedPurge = ({ state }: Pick<BaseFacts, 'state'>, service: string): Purged | undefined => {
-  const { purged } = state.notes[noteKeys.logs(service)] ?? {};
-  const { next, written, at, gone } = Object(purged) as { readonly [name in keyof Purged]?: unknown };
-  return typeof next === 'string' && typeof written === 'number' && typeof at === 'number'
-    ? { next, written, at, ...(typeof gone === 'number' ? { gone } : {}) }
-    : undefined;
-};
+export const notedPurge = ({ state }: Pick<BaseFacts, 'state'>, service: string): Purged | undefined =>
+  logsNote(service).read(state).purged;
 
 /** Which logs to keep and to purge. Undefined while the server, the members or the data's owner is not known. */
 export const holdOf = (

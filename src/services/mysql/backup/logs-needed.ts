@@ -1,9 +1,12 @@
 /** Lists who needs this server's binary logs, and from when on. Pure. */
+
 import { beganWithData, clusterStatuses } from '../../../cluster/record/epochs.ts';
 import type { BaseFacts, ProfileInput } from '../../../engine/profile/profile.ts';
 import { lastKnown } from '../../../model/reading.ts';
+import { hasService } from '../../../model/report.ts';
 import { noCloneBecause } from '../datadir/clones.ts';
 import { givesCopies } from '../datadir/copies.ts';
+import { copiesReport } from '../datadir/report.ts';
 import type { Observed } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
 import { archive, backupOn, byHand, othersOf } from './lacking.ts';
@@ -50,13 +53,14 @@ const byOlderAgents = (
   const peerStatuses = clusterStatuses(base.peers, config.cluster.name, incarnation);
   const remedy = 'upgrade that agent before its server is rebuilt or replaced';
   return othersOf(base).flatMap((instance) => {
-    const reported = peerStatuses.find((status) => status.instance === instance)?.services[service];
+    const status = peerStatuses.find((one) => one.instance === instance);
+    const answers = hasService(status, service);
     // Once the first log is gone, an unreachable agent is ignored: nothing could be done for it anyway.
-    if (reported === undefined ? ownLogs === 'cut' : 'givesCopies' in reported) return [];
-    const because =
-      reported === undefined
-        ? 'it does not answer, and may be an older release that cannot receive copies'
-        : 'it is an older release that cannot receive copies';
+    if (answers ? copiesReport.anyAge(status, service).givesCopies !== undefined : ownLogs === 'cut')
+      return [];
+    const because = answers
+      ? 'it is an older release that cannot receive copies'
+      : 'it does not answer, and may be an older release that cannot receive copies';
     return [{ whom: `the agent of ${instance}`, because, remedy }];
   });
 };

@@ -2,7 +2,7 @@
 
 import { beganWithData, highestClaim, lastActivated } from '../../../cluster/record/epochs.ts';
 import type { BaseFacts, ServicePorts } from '../../../engine/profile/profile.ts';
-import { durabilityIn } from '../../../failover/lossless/report.ts';
+import { serverReport } from '../../../failover/role/server-report.ts';
 import type { Files } from '../../../host/files/port.ts';
 import type { Row, SqlEndpoint } from '../../../host/sql/port.ts';
 import { isFields, parseJson } from '../../../lib/json.ts';
@@ -60,7 +60,7 @@ export const otherPrimary = (
   if (primary === undefined || primary === lastKnown(identity)?.value.instance) return undefined;
   const { address: host, status } = peers.find(({ instance }) => instance === primary) ?? {};
   // MariaDB then answers no question about its binary logs, and each one would keep a connection.
-  if (Object.values(status?.services ?? {}).some((reported) => durabilityIn(reported)?.stalled === true))
+  if (serverReport.ofEach(status?.services).some(({ durability }) => durability?.stalled))
     throw new Error(`the commits of ${primary} wait for a replica`);
   if (host === undefined) throw new Error(`the address of ${primary} is not known`);
   const credential = lastKnown(secrets)?.value.credentials['monitor'];

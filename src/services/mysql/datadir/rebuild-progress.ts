@@ -2,16 +2,18 @@
  * Tracks a rebuild: its progress, whether one may start automatically, and whether the old data may still be needed
  * (docs/operations.md). Pure.
  */
+
 import { activationOf, highestClaim } from '../../../cluster/record/epochs.ts';
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { RebuildDecision, RebuildStep, RebuildView } from '../../../model/rebuild.ts';
 import type { RoleRecord } from '../../../model/roles.ts';
+import { errantNote, joinedNote, rebuildNote } from '../notes.ts';
 import type { Observed } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
 import { isPurged } from '../replication/desired/broken.ts';
-import { markerOf, noteKeys } from '../replication/desired/role-input.ts';
+import { markerOf } from '../replication/desired/role-input.ts';
 import { foreignEntries } from './desired/foreign.ts';
 
 type Input = ProfileInput<MysqlOptions>;
@@ -24,8 +26,8 @@ const isBroken = (service: string, { at, state }: Facts, { unit, server }: Obser
   if (server.kind === 'unknown') return unit.kind === 'known' && unit.value.active === 'failed';
   const { replication } = server.value;
   if (replication?.io === 'running' && replication.sql === 'running') return false;
-  const { gtids, since } = state.notes[noteKeys.errant(service)] ?? {};
-  const isErrant = Array.isArray(gtids) && gtids.length > 0 && at.wall - Number(since) >= errantMs;
+  const { gtids, since } = errantNote(service).read(state);
+  const isErrant = gtids.length > 0 && since !== undefined && at.wall - since >= errantMs;
   const isStopped = replication?.io === 'stopped' || replication?.sql === 'stopped';
   return isErrant || (isStopped && replication.error !== '');
 };
@@ -40,9 +42,9 @@ export const rebuildProgress = (
   observed: Observed,
 ): Pick<RebuildView, 'going'> => {
   const { state, roles } = facts;
-  const { of, at } = state.notes[noteKeys.rebuild(service)] ?? {};
+  const { of, at } = rebuildNote(service).read(state);
   const server = markerOf(observed)?.server;
-  if (typeof of !== 'string' || typeof at !== 'number' || server === of) return {};
+  if (of === undefined || at === undefined || server === of) return {};
   // A server that was promoted before it caught up still has the note.
   if (lastKnown(roles)?.value.writers.some(({ holder }) => holder.server === server)) return {};
   const isEmptied =
@@ -63,11 +65,11 @@ const hasJustJoined = (
   { state, roles }: Pick<Facts, 'state' | 'roles'>,
   observed: Observed,
 ): boolean => {
-  const { server } = state.notes[noteKeys.joined(service)] ?? {};
+  const { server } = joinedNote(service).read(state);
   // A server that was promoted before it caught up still has the note.
   if (roles.kind === 'unknown' || roles.value.writers.some(({ holder }) => holder.server === server))
     return false;
-  return typeof server === 'string' && server === markerOf(observed)?.server;
+  return server !== undefined && server === markerOf(observed)?.server;
 };
 
 /**

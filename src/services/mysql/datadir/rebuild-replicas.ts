@@ -1,6 +1,8 @@
 /** Whether the other replicas can do without this one while it is rebuilt: for the newest rows, and to acknowledge. Pure. */
 
 import { nameOfVoter } from '../../../cluster/members/digest.ts';
+import { serverReport } from '../../../failover/role/server-report.ts';
+import { peerStatus } from '../../../model/peer.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Voter } from '../../../model/roles.ts';
 import type { Objection } from '../../../model/switchover.ts';
@@ -14,9 +16,7 @@ const allAreBroken = (context: RebuildContext): boolean => {
   const server = lastKnown(context.observed.server)?.value;
   const others = otherReplicas(context);
   const isBroken = ({ instance }: Voter): boolean =>
-    context.facts.peers.find((peer) => peer.instance === instance)?.status?.services[context.service]?.[
-      'halted'
-    ] === 'broken';
+    serverReport.anyAge(peerStatus(context.facts, instance), context.service).halted === 'broken';
   const applies = ({ instance }: Voter): boolean => reportedBy(context, instance).lagSeconds !== undefined;
   return (
     server !== undefined &&

@@ -15,10 +15,11 @@ import {
   reportedBy,
 } from '../../common/replication/rebuild-scope.ts';
 import { showErrant } from '../gtid/select.ts';
+import { errantNote } from '../notes.ts';
 import type { Observed } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
 import { repairObjections, repairSeen } from '../rejoin/repair.ts';
-import { incarnationOf, markerOf, noteKeys } from '../replication/desired/role-input.ts';
+import { incarnationOf, markerOf } from '../replication/desired/role-input.ts';
 import { errantApart, errantBeside } from '../replication/errant.ts';
 import { dialectOf } from '../source/dialect.ts';
 import { copyPlace } from './copies.ts';
@@ -51,11 +52,11 @@ const ownMarker = ({ options }: Input, observed: Observed, context: RebuildConte
 const errantOf = (context: RebuildContext): Pick<RebuildPlan, 'errant' | 'since' | 'show'> => {
   const { observed, facts, service, record, top, primary } = context;
   const dialect = dialectOf(service, facts, observed);
-  const { gtids, since } = facts.state.notes[noteKeys.errant(service)] ?? {};
-  const noted = typeof since === 'number' ? { since } : {};
+  const { gtids, since } = errantNote(service).read(facts.state);
+  const noted = since === undefined ? {} : { since };
   const { executed } = reportedBy(context, primary.instance);
   if (observed.server.kind === 'unknown' || executed === undefined)
-    return Array.isArray(gtids) && gtids.length > 0 ? { errant: gtids.map(String), ...noted } : {};
+    return gtids.length > 0 ? { errant: gtids, ...noted } : {};
   const { executed: own, replication } = observed.server.value;
   const receives = replication !== undefined && replication.io !== 'stopped';
   const found = receives

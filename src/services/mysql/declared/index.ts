@@ -1,9 +1,12 @@
 /** Adds `databases` and `users` to the profile. Without these options it reads and publishes nothing more. */
+
+import { serviceReport } from '../../../cluster/reports/service.ts';
 import type { Profile, ProfileInput } from '../../../engine/profile/profile.ts';
 import type { Facts } from '../../../model/facts.ts';
-import type { JsonObject } from '../../../model/json.ts';
 import { lastKnown, type Reading, unknown } from '../../../model/reading.ts';
+import type { Published } from '../../../model/report.ts';
 import { timed } from '../../common/check-verdict.ts';
+import { declaredReport } from '../../common/declared/agreement.ts';
 import { missingKeyStages } from '../../common/declared/stages.ts';
 import { attempt } from '../../common/observe.ts';
 import { roleStage } from '../../common/replication/role-stages.ts';
@@ -35,7 +38,7 @@ const catalogIn = ({ catalog }: Seen): Catalog | undefined =>
   catalog?.kind === 'known' ? catalog.value : undefined;
 
 /** A rotation waits for `keysPending`, and dependents for `pendingLogins`. */
-const publish = (input: Input, catalog: Catalog | undefined, facts: Facts): JsonObject => {
+const publish = (input: Input, catalog: Catalog | undefined, facts: Facts): Published => {
   const bundle = lastKnown(facts.secrets)?.value;
   const isApplied = usersOf(input.options).every((user) => {
     const passwords = passwordsOf(user, bundle);
@@ -46,10 +49,12 @@ const publish = (input: Input, catalog: Catalog | undefined, facts: Facts): Json
     );
   });
   return {
-    declared: versionsOf(input.options, facts),
-    userKeys: keysOf(input),
-    pendingLogins: pendingLogins(input, bundle, catalog),
-    ...(!isApplied && { keysPending: true }),
+    ...declaredReport.write({ declared: versionsOf(input.options, facts) }),
+    ...serviceReport.write({
+      userKeys: keysOf(input),
+      pendingLogins: pendingLogins(input, bundle, catalog),
+      keysPending: !isApplied || undefined,
+    }),
   };
 };
 

@@ -1,4 +1,5 @@
 /** Exponential backoff between failed attempts. Pure. */
+import { doublingMs } from '../../../lib/backoff.ts';
 import type { Facts } from '../../../model/facts.ts';
 
 export interface Failures {
@@ -17,6 +18,6 @@ export const backoffLeft = (
   { at: now }: Pick<Facts, 'at'>,
 ): number => {
   if (count === 0) return 0;
-  const pause = Math.min(longestBackoffMs, firstBackoffMs * 2 ** (count - 1));
+  const pause = doublingMs({ firstMs: firstBackoffMs, capMs: longestBackoffMs }, count);
   return Math.min(pause, Math.max(0, at + pause - now.wall));
 };

@@ -2,8 +2,10 @@
  * Decides when a change of dialect, data directory or socket may take effect. A running server keeps its old ones, and no
  * configuration change abandons the recorded primary's data. Pure.
  */
+
 import { highestClaim, sameHolder } from '../../../cluster/record/epochs.ts';
 import type { BaseFacts } from '../../../engine/profile/profile.ts';
+import { serverReport } from '../../../failover/role/server-report.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { WaitWant } from '../../../model/want.ts';
 import type { Parsed } from '../../common/marker-file.ts';
@@ -52,7 +54,7 @@ const claimOn = ({ marker, base }: PlaceInput): Claim => {
 /** Whether a peer reports a writable server, from which a blank server can copy everything. */
 const isPrimaryWritable = ({ peers }: BaseFacts): boolean =>
   peers.some(({ status }) =>
-    Object.values(status?.services ?? {}).some((reported) => reported['readOnly'] === false),
+    serverReport.ofEach(status?.services).some(({ readOnly }) => readOnly === false),
   );
 
 const isMoved = ({ marker, next }: PlaceInput): boolean =>

@@ -6,6 +6,7 @@ import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { FileWant, UnitWant, Want } from '../../../model/want.ts';
 import { packageWants } from '../../common/packages.ts';
+import { openingNote } from '../../common/replication/notes.ts';
 import { directoryWant } from '../../common/wants.ts';
 import { copyPlace } from '../datadir/copies.ts';
 import { waitToAdopt } from '../datadir/desired/adoption.ts';
@@ -19,9 +20,9 @@ import { orBackup } from '../datadir/desired/joining.ts';
 import { seedFrom } from '../datadir/desired/seed.ts';
 import type { Marker } from '../datadir/marker.ts';
 import { dialects } from '../dialect/index.ts';
+import { followingNote } from '../notes.ts';
 import type { DatadirState, Observed } from '../observed.ts';
 import { type MysqlOptions, packagesOf } from '../options.ts';
-import { noteKeys } from '../replication/desired/role-input.ts';
 import { validationWant } from '../settings/server-validation.ts';
 import { certificateWants } from '../tls/desired.ts';
 import { tlsStateOf } from '../tls/state.ts';
@@ -111,8 +112,8 @@ const markerOf = (observed: Observed): Marker | undefined => {
 export const isMember = (observed: Observed): boolean => markerOf(observed)?.decided === true;
 
 /** Whether the server had a role before, from the notes: a server that is down cannot say so itself. */
-const servedBefore = ({ service }: Input, { state: { notes } }: Facts): boolean =>
-  [noteKeys.opening, noteKeys.following].some((key) => notes[key(service)] !== undefined);
+const servedBefore = ({ service }: Input, { state }: Facts): boolean =>
+  openingNote(service).exists(state) || followingNote(service).exists(state);
 
 /**
  * Whether the server runs with a role, and its stage has nothing against the data. What is left of `wants` concerns its next

@@ -2,14 +2,16 @@
  * Chooses the delayed replica among the read replicas. Each decides for itself, by what the others publish. Two at once do no
  * harm, and the later one gives way. Pure.
  */
+
 import { countedMembers } from '../../../cluster/members/digest.ts';
 import { isReader } from '../../../cluster/readers.ts';
-import { publishedIn } from '../../../failover/role/voters.ts';
+import { serverReport } from '../../../failover/role/server-report.ts';
 import type { Member } from '../../../model/membership.ts';
+import { peerStatus } from '../../../model/peer.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Want } from '../../../model/want.ts';
 import { note } from '../desired/steps.ts';
-import { noteKeys } from '../notes.ts';
+import { delayNote } from '../notes.ts';
 import { isCaughtUp } from '../replication/desired/broken.ts';
 import type { ReplicaContext } from '../replication/desired/context.ts';
 import { configuredDelay, delayedSince, delayOf } from './delay.ts';
@@ -29,7 +31,7 @@ const readersOf = (follow: ReplicaContext): readonly Member[] =>
   membersOf(follow).filter(({ id }) => isReader(follow.input.config, follow.facts, id));
 
 const reportOf = ({ input, facts }: ReplicaContext, { id }: Member) =>
-  facts.peers.find(({ instance }) => instance === id)?.status?.services[input.service];
+  serverReport.anyAge(peerStatus(facts, id), input.service);
 
 /** A group that has shrunk to the number of voters needs this host as one. */
 const mayBeDelayed = (follow: ReplicaContext): boolean => {
@@ -48,13 +50,12 @@ const mayBeDelayed = (follow: ReplicaContext): boolean => {
 const staysDelayed = (follow: ReplicaContext, since: number): boolean => {
   const { input, facts, present } = follow;
   const isEarlier = (other: Member): boolean => {
-    const theirs = reportOf(follow, other)?.['delayedSince'];
+    const theirs = reportOf(follow, other).delayedSince;
     return (
-      typeof theirs === 'number' &&
-      (theirs < since || (theirs === since && other.id > present.role.self.instance))
+      theirs !== undefined && (theirs < since || (theirs === since && other.id > present.role.self.instance))
     );
   };
-  const isSameData = facts.state.notes[noteKeys.delay(input.service)]?.['server'] === present.marker.server;
+  const isSameData = delayNote(input.service).read(facts.state).server === present.marker.server;
   return isSameData && mayBeDelayed(follow) && !readersOf(follow).some(isEarlier);
 };
 
@@ -66,7 +67,7 @@ const becomesDelayed = (follow: ReplicaContext): boolean => {
   if (present.server.replication?.delaySeconds !== undefined) return true;
   const [readers, voters] = [readersOf(follow), Number(input.config.cluster.expected)];
   const last = readers.at(-1);
-  const others = readers.slice(0, -1).map((other) => publishedIn(reportOf(follow, other)));
+  const others = readers.slice(0, -1).map((other) => reportOf(follow, other));
   return (
     last?.id === present.role.self.instance &&
     last.lifecycle === 'active' &&
@@ -93,14 +94,14 @@ export const wantedDelay = (follow: ReplicaContext): number | undefined => {
 /** Notes that this server becomes the delayed replica, or no longer is. These wants never wait. */
 export const choiceWants = (follow: ReplicaContext): readonly Want[] => {
   const { stage, input, facts, present } = follow;
-  const [key, since] = [noteKeys.delay(input.service), delayedSince(input, facts)];
+  const [delay, since] = [delayNote(input.service), delayedSince(input, facts)];
   if (since === undefined) {
-    const notes = { [key]: { server: present.marker.server, since: facts.at.wall } };
+    const notes = delay.write({ server: present.marker.server, since: facts.at.wall });
     return becomesDelayed(follow)
       ? [note(stage, 'delayed', { notes }, 'this server becomes the delayed replica')]
       : [];
   }
   return staysDelayed(follow, since) || present.server.replication?.delaySeconds !== undefined
     ? []
-    : [note(stage, 'undelayed', { notes: { [key]: {} } }, 'this server is no longer the delayed replica')];
+    : [note(stage, 'undelayed', { notes: delay.clear() }, 'this server is no longer the delayed replica')];
 };

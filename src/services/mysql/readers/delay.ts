@@ -1,10 +1,13 @@
 /** Whether this server is the delayed replica, and what it then publishes and is measured by (docs/read-replicas.md). Pure. */
+
 import { isReader } from '../../../cluster/readers.ts';
+import { serviceReport } from '../../../cluster/reports/service.ts';
 import type { BaseFacts, ProfileInput } from '../../../engine/profile/profile.ts';
 import { unionOf } from '../../../failover/lossless/testimony.ts';
-import type { JsonObject } from '../../../model/json.ts';
+import { serverReport } from '../../../failover/role/server-report.ts';
 import type { Reading } from '../../../model/reading.ts';
-import { noteKeys } from '../notes.ts';
+import type { Published } from '../../../model/report.ts';
+import { delayNote } from '../notes.ts';
 import type { ServerState } from '../observed.ts';
 
 type Input = Pick<ProfileInput<unknown>, 'service' | 'config'>;
@@ -14,10 +17,8 @@ export const configuredDelay = ({ config }: Input): number =>
   Math.ceil((config.cluster.replicaDelayMs ?? 0) / 1_000);
 
 /** When this host became the delayed replica, Unix ms. The note stays until the server has no delay any more. */
-export const delayedSince = ({ service }: Input, { state }: BaseFacts): number | undefined => {
-  const since = state.notes[noteKeys.delay(service)]?.['since'];
-  return typeof since === 'number' ? since : undefined;
-};
+export const delayedSince = ({ service }: Input, { state }: BaseFacts): number | undefined =>
+  delayNote(service).read(state).since;
 
 /** The delay that the server has or is about to get, s. Undefined if none, and for a voter that an operator has delayed. */
 export const delayOf = (
@@ -31,11 +32,14 @@ export const delayOf = (
 };
 
 /** New passwords reach its accounts late, like all else, and a rotation does not wait for that. */
-export const publishDelay = (input: Input, facts: BaseFacts, server: ServerState | undefined): JsonObject => {
+export const publishDelay = (input: Input, facts: BaseFacts, server: ServerState | undefined): Published => {
   const delaySeconds = delayOf(input, facts, server);
   return delaySeconds === undefined
     ? {}
-    : { delaySeconds, delayedSince: delayedSince(input, facts) ?? null, keysPending: false };
+    : {
+        ...serverReport.write({ delaySeconds, delayedSince: delayedSince(input, facts) ?? null }),
+        ...serviceReport.write({ keysPending: false }),
+      };
 };
 
 /** For the checks of lag: what a delayed replica holds back on purpose counts as applied. */

@@ -1,10 +1,11 @@
 /** What comes before a read replica's replication is set up again. Unlike a voter, it is not drained in a failover. Pure. */
+
 import { isReader } from '../../../cluster/readers.ts';
 import { unionOf } from '../../../failover/lossless/testimony.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Want } from '../../../model/want.ts';
 import { note, sql, waitFor } from '../desired/steps.ts';
-import { noteKeys } from '../notes.ts';
+import { followingNote, renewalNote } from '../notes.ts';
 import type { Observed } from '../observed.ts';
 import type { ReplicaContext } from '../replication/desired/context.ts';
 import { isPrimaryWritable } from '../replication/desired/stranded.ts';
@@ -12,12 +13,12 @@ import { errantBeside } from '../replication/errant.ts';
 import { isDelayed } from './choice.ts';
 
 const isOwnStop = ({ input, facts }: ReplicaContext): boolean =>
-  facts.state.notes[noteKeys.renewal(input.service)]?.['epoch'] !== undefined;
+  renewalNote(input.service).read(facts.state).epoch !== undefined;
 
 /** Comes before the agent stops replication, so that its stop is not taken for an operator's. */
 export const ownStopWants = (follow: ReplicaContext, because: string): readonly Want[] => {
   const { stage, input, decision } = follow;
-  const notes = { [noteKeys.renewal(input.service)]: { epoch: decision.epoch } };
+  const notes = renewalNote(input.service).write({ epoch: decision.epoch });
   return isOwnStop(follow) ? [] : [note(stage, 'renewal', { notes }, because)];
 };
 
@@ -80,7 +81,7 @@ export const turningWants = (follow: ReplicaContext, { reach }: Observed): reado
   const turns =
     isReader(input.config, facts) &&
     present.server.replication?.host !== decision.address &&
-    facts.state.notes[noteKeys.following(input.service)]?.['epoch'] !== decision.epoch;
+    followingNote(input.service).read(facts.state).epoch !== decision.epoch;
   return (
     whileStopped(follow) ?? (turns ? (untilWithinReach(follow, reach) ?? stopIfAhead(follow)) : undefined)
   );

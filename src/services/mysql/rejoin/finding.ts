@@ -2,12 +2,12 @@
 
 import { newestVoters } from '../../../cluster/voters/listed.ts';
 import { isNewCluster } from '../../../failover/lossless/origin.ts';
-import { durabilityIn } from '../../../failover/lossless/report.ts';
-import { peerOf, publishedBy } from '../../../failover/role/voters.ts';
+import { serverReport } from '../../../failover/role/server-report.ts';
 import type { Facts } from '../../../model/facts.ts';
+import type { NoteWrites } from '../../../model/note.ts';
+import { peerStatus } from '../../../model/peer.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { RoleRecord } from '../../../model/roles.ts';
-import type { AgentState } from '../../../model/state.ts';
 import type { DesiredStage, Want } from '../../../model/want.ts';
 import { awaitsReturn, returnedNote, returnedStages } from '../../common/replication/returned.ts';
 import { note } from '../desired/steps.ts';
@@ -32,7 +32,7 @@ export const findingNote = (
   returned: Returned,
   errant: readonly Errant[],
   saved?: string,
-): AgentState['notes'] => {
+): NoteWrites => {
   const cancelled = errant.length === 0 ? undefined : wasCancelled(context, returned);
   return returnedNote(context.input.service, context.facts, {
     epoch: returned.next.epoch,
@@ -49,7 +49,7 @@ export const findingWants = (context: RoleContext, returned: Returned): readonly
   if (!awaitsReturn(input.service, facts, next.epoch)) return [];
   // A server that lacks nothing replicates at once, even on a report from before the primary became writable.
   const { holder } = later.at(-1) ?? next;
-  const { server, executed } = publishedBy(peerOf(present.role, holder.instance), input.service);
+  const { server, executed } = serverReport.fresh(peerStatus(present.role, holder.instance), input.service);
   if (server !== holder.server || executed === undefined) return [];
   const errant = errantApart(dialect, present.server.executed, executed);
   if (errant === undefined || (errant.length > 0 && primaryHas === undefined)) return [];
@@ -66,7 +66,8 @@ const isUpgraded = (service: string, { identity, peers }: Facts, record: RoleRec
   (newestVoters(record)?.members ?? []).every(
     ({ instance }) =>
       instance === lastKnown(identity)?.value.instance ||
-      durabilityIn(peers.find((peer) => peer.instance === instance)?.status?.services[service]) !== undefined,
+      serverReport.anyAge(peers.find((peer) => peer.instance === instance)?.status, service).durability !==
+        undefined,
   );
 
 export const findingStages = (service: string, facts: Facts): readonly DesiredStage[] =>

@@ -8,36 +8,43 @@ import { clusterPause } from '../../../cluster/pause.ts';
 import { isReader } from '../../../cluster/readers.ts';
 import { isProved, successionOf } from '../../../cluster/record/handovers.ts';
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
+import { serverReport } from '../../../failover/role/server-report.ts';
 import type { Facts } from '../../../model/facts.ts';
-import type { JsonObject } from '../../../model/json.ts';
+import { field } from '../../../model/fields.ts';
+import { declareNote } from '../../../model/note.ts';
 import type { RebuildView, Repair } from '../../../model/rebuild.ts';
+import type { Published } from '../../../model/report.ts';
 import { type EffectRef, effectOf, pauseInForce } from '../../../model/state.ts';
 import type { Objection } from '../../../model/switchover.ts';
 import { otherReplicas, reportedBy } from '../../common/replication/rebuild-scope.ts';
 import type { RebuildContext } from '../datadir/rebuild-context.ts';
 import { rebuildProgress } from '../datadir/rebuild-progress.ts';
 import { dialects } from '../dialect/index.ts';
+import { rebuildNote } from '../notes.ts';
 import type { Observed } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
 import { type RoleContext, roleContextOf } from '../replication/desired/context.ts';
-import { markerOf, noteKeys } from '../replication/desired/role-input.ts';
+import { markerOf } from '../replication/desired/role-input.ts';
 import { type Returned, returnedOf, successionOfSource } from './returned.ts';
 import { standInOf } from './stand-in.ts';
 
 type Input = ProfileInput<MysqlOptions>;
 
-/** The note of the file that holds the errant transactions, and of what the server had executed then. */
-export const savedKey = (service: string): string => `${service}.saved`;
+export const savedNote = declareNote('<service>.saved', "A former primary's errant transactions were saved", {
+  server: field.text('the identity of its data'),
+  executed: field.text('what it had executed then'),
+  file: field.text('where they are'),
+});
 
 export const savedFile = ({ input, facts, present }: RoleContext): string | undefined => {
-  const { server, executed, file } = facts.state.notes[savedKey(input.service)] ?? {};
+  const { server, executed, file } = savedNote(input.service).read(facts.state);
   const isCurrent = server === present.marker.server && executed === present.server.executed;
-  return isCurrent && typeof file === 'string' ? file : undefined;
+  return isCurrent ? file : undefined;
 };
 
 /** This server's errant transactions were saved, so it was seen to have no replication source. */
 export const wasSaved = (service: string, { state }: Facts, server: string | undefined): boolean =>
-  server !== undefined && state.notes[savedKey(service)]?.['server'] === server;
+  server !== undefined && savedNote(service).read(state).server === server;
 
 export const saveEffect = ({ present }: RoleContext, { next, later }: Returned): EffectRef => ({
   incarnation: present.role.incarnation,
@@ -109,12 +116,12 @@ export const repairObjections = (input: Input, context: RebuildContext): readonl
 };
 
 /** Publishes that this old primary is repairing itself, and needs no operator. */
-export const publishRejoin = (input: Input, facts: Facts, observed: Observed): JsonObject => {
+export const publishRejoin = (input: Input, facts: Facts, observed: Observed): Published => {
   const { rebuild: order, state } = facts;
   if (order?.kind === 'look' && order.hindered?.lasting) return {};
   const isBegun = order?.kind === 'go' && order.repairs === true;
   const { going } = rebuildProgress(input, facts, observed);
-  const isGoing = state.notes[noteKeys.rebuild(input.service)]?.['repairs'] === true && going !== undefined;
+  const isGoing = rebuildNote(input.service).read(state).repairs && going !== undefined;
   const isSeen = repairSeen(input, facts, observed).repair !== undefined;
-  return isBegun || isSeen || (isGoing && !going.broken) ? { rejoins: true } : {};
+  return isBegun || isSeen || (isGoing && !going.broken) ? serverReport.write({ rejoins: true }) : {};
 };

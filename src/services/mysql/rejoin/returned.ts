@@ -7,8 +7,8 @@ import { executedWhileWritable, peerOf } from '../../../failover/role/voters.ts'
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { RoleRecord } from '../../../model/roles.ts';
+import { followingNote } from '../notes.ts';
 import type { RoleContext } from '../replication/desired/context.ts';
-import { noteKeys } from '../replication/desired/role-input.ts';
 import { type Errant, errantApart, serverIdsOf } from '../replication/errant.ts';
 import { primaryFollows } from '../source/dialect.ts';
 import { standInOf } from './stand-in.ts';
@@ -32,7 +32,7 @@ export const successionOfSource = (
   { state }: Facts,
   record: RoleRecord,
 ): Succession | undefined => {
-  const followed = state.notes[noteKeys.following(service)]?.['epoch'];
+  const followed = followingNote(service).read(state).epoch;
   const holder = record.writers.find(({ epoch }) => epoch === followed)?.holder;
   return holder && successionOf(record, holder);
 };
@@ -78,8 +78,8 @@ const formerPrimaryOf = (context: RoleContext): Returned | undefined => {
   const succession = record && successionOf(record, role.self);
   if (record === undefined || top === undefined || succession === undefined) return undefined;
   const { held, next } = succession;
-  const followed = facts.state.notes[noteKeys.following(input.service)]?.['epoch'];
-  if (server.replication !== undefined || Number(followed) > held.epoch) return undefined;
+  const followed = followingNote(input.service).read(facts.state).epoch;
+  if (server.replication !== undefined || (followed ?? 0) > held.epoch) return undefined;
   if (!server.readOnly || server.semiSync?.waitingSeconds !== undefined) return undefined;
   // What it has beyond a standby's primary is the source's, and arrives again.
   if (primaryFollows(input.service, facts)) return undefined;

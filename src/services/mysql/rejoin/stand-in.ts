@@ -5,7 +5,8 @@
 
 import { activationOf, highestClaim } from '../../../cluster/record/epochs.ts';
 import { newestVoters } from '../../../cluster/voters/listed.ts';
-import { peerOf, publishedBy } from '../../../failover/role/voters.ts';
+import { serverReport } from '../../../failover/role/server-report.ts';
+import { peerOf } from '../../../failover/role/voters.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { isUnattached } from '../../common/replication/notes.ts';
@@ -30,7 +31,7 @@ export const standInOf = (service: string, facts: Facts): StandIn | undefined =>
   if (!isLost || isHolder || !isUnattached(facts, service)) return undefined;
   return (newestVoters(record)?.members ?? []).flatMap(({ instance }) => {
     const peer = peerOf(facts, instance);
-    const { durability, executed } = publishedBy(peer, service);
+    const { durability, executed } = serverReport.fresh(peer?.status, service);
     const agrees = peer?.status?.ballot?.lost === top.epoch && durability?.witness?.epoch === top.epoch;
     return agrees && executed !== undefined ? [{ instance, executed }] : [];
   })[0];

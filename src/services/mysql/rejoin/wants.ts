@@ -7,7 +7,7 @@ import { note, waitFor } from '../desired/steps.ts';
 import { type Selection, selectErrant } from '../gtid/select.ts';
 import type { RoleContext } from '../replication/desired/context.ts';
 import { findingNote, findingWants } from './finding.ts';
-import { savedFile, savedKey, saveEffect, saveFailure } from './repair.ts';
+import { savedFile, savedNote, saveEffect, saveFailure } from './repair.ts';
 import { type Returned, returnedOf, wasPrimary } from './returned.ts';
 
 /** Outside the data directory, and never cleaned up by the agent. */
@@ -79,7 +79,7 @@ const saveWants = (context: RoleContext, returned: Returned): readonly Want[] =>
   const file = savedPath(input.service, held.epoch, server);
   const selection = selectErrant(dialect.name, errant, executed, primaryHas);
   const notes = {
-    [savedKey(input.service)]: { server, executed, file },
+    ...savedNote(input.service).write({ server, executed, file }),
     ...(wasPrimary(context, returned) && findingNote(context, returned, errant, file)),
   };
   const because = `transactions that no replica has acknowledged are saved in ${file}`;

@@ -5,21 +5,15 @@ import { addressOf } from '../../../cluster/voters/listed.ts';
 import type { BaseFacts, ProfileInput } from '../../../engine/profile/profile.ts';
 import { currentDefaults, type Durability, wantedDurability } from '../../../failover/lossless/origin.ts';
 import type { DurabilityReport } from '../../../failover/lossless/report.ts';
-import {
-  type DrainNote,
-  type Notes,
-  testimonyOf,
-  unionOf,
-  type WitnessNote,
-} from '../../../failover/lossless/testimony.ts';
+import { type Notes, testimonyOf, unionOf } from '../../../failover/lossless/testimony.ts';
 import type { Gtids } from '../../../failover/role/types.ts';
 import { hasBeenOutdated } from '../../../failover/upgrade/order.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Holder, Origin, RoleRecord } from '../../../model/roles.ts';
-import { isUnattached, noteOf } from '../../common/replication/notes.ts';
+import { currentNote, isUnattached, witnessNote } from '../../common/replication/notes.ts';
 import type { Marker } from '../datadir/marker.ts';
 import type { Dialect } from '../dialect/dialect.ts';
-import { noteKeys } from '../notes.ts';
+import { drainNote, fencedNote } from '../notes.ts';
 import type { ServerState } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
 import { serverIdsOf } from './errant.ts';
@@ -44,23 +38,18 @@ export const ofOthers = (
   );
 };
 
-/** Only this agent writes these notes. */
 export const notesOf = (facts: BaseFacts, service: string): Notes => ({
-  witness: noteOf(facts, noteKeys.witness(service)) as WitnessNote | undefined,
-  drain: noteOf(facts, noteKeys.drain(service)) as DrainNote | undefined,
+  witness: currentNote(facts, witnessNote(service)),
+  drain: currentNote(facts, drainNote(service)),
 });
 
 /** The epoch after which this server's clients were disconnected. */
-export const fencedEpoch = (facts: BaseFacts, service: string): number | undefined => {
-  const epoch = noteOf(facts, noteKeys.fenced(service))?.['epoch'];
-  return typeof epoch === 'number' ? epoch : undefined;
-};
+export const fencedEpoch = (facts: BaseFacts, service: string): number | undefined =>
+  currentNote(facts, fencedNote(service))?.epoch;
 
 /** What the server had executed at the first reading after that. Undefined until it is noted. */
-export const fencedWith = (facts: BaseFacts, service: string): string | undefined => {
-  const gtids = noteOf(facts, noteKeys.fenced(service))?.['gtids'];
-  return typeof gtids === 'string' ? gtids : undefined;
-};
+export const fencedWith = (facts: BaseFacts, service: string): string | undefined =>
+  currentNote(facts, fencedNote(service))?.gtids;
 
 /** Data that has the agent's accounts and no origin comes from a cluster of an older release. */
 export const originOfData = ({ origin, accounts }: ServerState, marker: Marker): Origin | undefined =>

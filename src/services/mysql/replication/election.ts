@@ -2,13 +2,14 @@
 
 import { highestClaim } from '../../../cluster/record/epochs.ts';
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
+import { serverReport } from '../../../failover/role/server-report.ts';
 import type { Facts } from '../../../model/facts.ts';
-import type { JsonObject } from '../../../model/json.ts';
 import { lastKnown } from '../../../model/reading.ts';
+import type { Published } from '../../../model/report.ts';
 import { pauseInForce } from '../../../model/state.ts';
+import { openingNote } from '../../common/replication/notes.ts';
 import { declinedOrder } from '../../common/replication/switchover.ts';
 import { dialects } from '../dialect/index.ts';
-import { noteKeys } from '../notes.ts';
 import type { Observed } from '../observed.ts';
 import { electsOf, type MysqlOptions } from '../options.ts';
 import { gtidsOf } from './durability.ts';
@@ -26,7 +27,7 @@ export const declinedBy = (
 
 /** Whether another party set read_only after the agent made the server writable, or the agent is paused. */
 const isHeld = ({ service }: Input, facts: Facts, { unit, server }: Observed): boolean => {
-  const { epoch, start, phase } = facts.state.notes[noteKeys.opening(service)] ?? {};
+  const { epoch, start, phase } = openingNote(service).read(facts.state);
   const record = lastKnown(facts.roles)?.value;
   const isSame =
     epoch === (record && highestClaim(record)?.epoch) && start === lastKnown(unit)?.value.invocation;
@@ -36,22 +37,25 @@ const isHeld = ({ service }: Input, facts: Facts, { unit, server }: Observed): b
   );
 };
 
-export const publishElection = (input: Input, facts: Facts, observed: Observed): JsonObject => {
+export const publishElection = (input: Input, facts: Facts, observed: Observed): Published => {
   const elects = electsOf(input);
   if (elects === undefined) return {};
   const { server, unit } = observed;
   if (server.kind === 'unknown') {
     const isDown = unit.kind === 'known' && !['active', 'reloading'].includes(unit.value.active);
-    return { elects, ...(isDown ? { down: true } : {}), ...(observed.connectionsFull ? { full: true } : {}) };
+    return serverReport.write({
+      elects,
+      down: isDown || undefined,
+      full: observed.connectionsFull || undefined,
+    });
   }
   const { readOnly, replication } = server.value;
-  const declined = declinedBy(input, facts, observed);
-  return {
+  return serverReport.write({
     elects,
     port: input.options.port,
-    ...(replication?.io === 'running' ? { streams: true } : {}),
-    ...(readOnly && isHeld(input, facts, observed) ? { held: true } : {}),
-    ...(readOnly && facts.lease?.kind === 'held' ? { leased: true } : {}),
-    ...(declined === undefined ? {} : { declined }),
-  };
+    streams: replication?.io === 'running' || undefined,
+    held: (readOnly && isHeld(input, facts, observed)) || undefined,
+    leased: (readOnly && facts.lease?.kind === 'held') || undefined,
+    declined: declinedBy(input, facts, observed),
+  });
 };

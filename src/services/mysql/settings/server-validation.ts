@@ -1,8 +1,8 @@
 /** Has the server's own binary validate the operator's settings: builds the command and interprets its output. Pure. */
-import { isFields } from '../../../lib/json.ts';
-import { validationNote } from '../../../model/plan.ts';
+
 import { describeText } from '../../../model/secret.ts';
 import type { AgentState } from '../../../model/state.ts';
+import { validationNote } from '../../../model/validation-note.ts';
 import type { FileWant, ValidatedSetting, ValidationWant } from '../../../model/want.ts';
 import type { Dialect } from '../dialect/dialect.ts';
 import type { DialectName } from '../observed.ts';
@@ -74,13 +74,9 @@ interface Note {
   readonly known: readonly string[] | undefined;
 }
 
-const texts = (value: unknown): readonly string[] | undefined =>
-  Array.isArray(value) ? value.map(String) : undefined;
-
-const noteOf = (service: string, { notes }: AgentState): Note => {
-  const note = notes[validationNote(service)];
-  const { lines, said, known } = isFields(note) ? note : {};
-  return { lines: texts(lines) ?? [], output: texts(said) ?? [], known: texts(known)?.map(variableName) };
+const noteOf = (service: string, state: AgentState): Note => {
+  const { lines, said, known } = validationNote(service).read(state);
+  return { lines, output: said, known: known?.map(variableName) };
 };
 
 /** Removes the prefix `loose`, which the agent added itself. */
@@ -132,7 +128,7 @@ export const validationWant = (
         data: [datadir],
         target: { socket },
         question: [`SHOW GLOBAL VARIABLES WHERE Variable_name IN (${names})`],
-        note: validationNote(service),
+        note: validationNote(service).key,
       },
       because: 'the server would not start with invalid settings',
     },

@@ -1,9 +1,12 @@
 /** The optional stages of a standby: its primary stays read-only and replicates from the source. Pure. */
+
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import { originOf } from '../../../failover/lossless/origin.ts';
 import { decideRole } from '../../../failover/role/decide.ts';
-import { publishedBy } from '../../../failover/role/voters.ts';
+import { serverReport } from '../../../failover/role/server-report.ts';
 import type { Facts } from '../../../model/facts.ts';
+import { field } from '../../../model/fields.ts';
+import { declareNote } from '../../../model/note.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { sourceKey } from '../../../model/source.ts';
 import type { DesiredStage, Want } from '../../../model/want.ts';
@@ -57,6 +60,11 @@ const serverToFollow = (servers: readonly SourceServer[], link: ReplicationState
 
 const isStandby = ({ present }: RoleContext): string => hasTable(standbyTable(present.role));
 
+export const linkNote = declareNote('<service>.source', "A standby's replication from its source", {
+  setUp: field.text('the host, port, TLS and login with which it was set up'),
+  at: field.number('when it was last started, Unix ms'),
+});
+
 const linkWants = (context: RoleContext, observed: Observed): readonly Want[] => {
   const { stage, input, facts, dialect, present } = context;
   const [{ source, socket }, { standby, semiSync }] = [input.options, present.server];
@@ -82,8 +90,8 @@ const linkWants = (context: RoleContext, observed: Observed): readonly Want[] =>
   );
   const chosen = serverToFollow(fit, link);
   if (chosen === undefined || credential === undefined) return waiting;
-  const key = `${input.service}.source`;
-  const noted = facts.state.notes[key];
+  const linked = linkNote(input.service);
+  const noted = linked.read(facts.state);
   const setUp = JSON.stringify([
     chosen.host,
     chosen.offersTls,
@@ -91,11 +99,11 @@ const linkWants = (context: RoleContext, observed: Observed): readonly Want[] =>
     source.authority,
     loginTag(credential),
   ]);
-  const isSetUp = link?.host === chosen.host && noted?.['setUp'] === setUp;
+  const isSetUp = link?.host === chosen.host && noted.setUp === setUp;
   if (isSetUp && link.io !== 'stopped' && link.sql !== 'stopped') return waiting;
   // An applier that waits for a replica cannot be stopped, and the attempt would hold up the pass.
   if (!isSetUp && semiSync?.applierWaits) return waiting;
-  if (link !== undefined && Math.abs(facts.at.wall - Number(noted?.['at'] ?? 0)) < retryMs) return waiting;
+  if (link !== undefined && Math.abs(facts.at.wall - (noted.at ?? 0)) < retryMs) return waiting;
   const statements = [
     ...exclusively(`${isLeading(dialect.name)} AND ${isStandby(context)}`),
     ...(isSetUp || link === undefined ? [] : removeLink(dialect.name)),
@@ -107,7 +115,7 @@ const linkWants = (context: RoleContext, observed: Observed): readonly Want[] =>
   const because = `the primary of a standby replicates from ${chosen.host}`;
   return [
     sql(stage, 'link', socket, statements, because),
-    note(stage, 'link', { notes: { [key]: { setUp, at: facts.at.wall } } }, because),
+    note(stage, 'link', { notes: linked.write({ setUp, at: facts.at.wall }) }, because),
     ...waiting,
   ];
 };
@@ -155,7 +163,9 @@ const accountWants = (context: RoleContext): readonly Want[] => {
   const [{ server }, bundle] = [present, lastKnown(facts.secrets)?.value];
   if (!server.standby?.ownAccounts || bundle === undefined || !hadPrimary(facts)) return [];
   // A replica that lags behind the cutover gets later changes by replication.
-  const hasPrimary = facts.peers.some((peer) => publishedBy(peer, input.service).readOnly === false);
+  const hasPrimary = facts.peers.some(
+    (peer) => serverReport.anyAge(peer?.status, input.service).readOnly === false,
+  );
   if (hasPrimary && !primaryFollows(input.service, facts)) return [];
   const due = [
     ...originStatements(server, originOf(lastKnown(facts.roles)?.value)),

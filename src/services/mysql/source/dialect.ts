@@ -1,4 +1,5 @@
 /** How activation, fencing and errant transactions differ in a standby cluster. Pure. */
+import { serverReport } from '../../../failover/role/server-report.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Dialect } from '../dialect/dialect.ts';
@@ -6,15 +7,15 @@ import { dialects } from '../dialect/index.ts';
 import type { Observed } from '../observed.ts';
 import { setLead } from './statements.ts';
 
-type Reports = Pick<Facts, 'peers' | 'roles'> & Partial<Pick<Facts, 'published'>>;
+type ReportFacts = Pick<Facts, 'peers' | 'roles'> & Partial<Pick<Facts, 'published'>>;
 
 /** Whether the primary's last report is that of a standby. Replicas then have more of the source than it says. */
-export const primaryFollows = (service: string, { peers, published }: Reports): boolean =>
+export const primaryFollows = (service: string, { peers, published }: ReportFacts): boolean =>
   [published, ...peers.map(({ status }) => status?.services)].some(
-    (services) => services?.[service]?.['source'] !== undefined,
+    (services = {}) => serverReport.anyAge({ services }, service).source !== undefined,
   );
 
-export const dialectOf = (service: string, facts: Reports, observed: Observed): Dialect => {
+export const dialectOf = (service: string, facts: ReportFacts, observed: Observed): Dialect => {
   const plain = dialects[observed.dialect];
   const { standby, leads } = lastKnown(observed.server)?.value ?? {};
   const follows = primaryFollows(service, facts);

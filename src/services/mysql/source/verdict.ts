@@ -1,7 +1,9 @@
 /** What the primary of a standby reports about its source: to its peers, and as the check `source`. Pure. */
-import type { JsonObject } from '../../../model/json.ts';
+
+import { serverReport } from '../../../failover/role/server-report.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { docPage } from '../../../model/remedies.ts';
+import type { Published } from '../../../model/report.ts';
 import type { SourceStatus } from '../../../model/source.ts';
 import { maxLagSeconds } from '../../../model/verdict.ts';
 import { type CheckVerdict, defineCheck } from '../../common/check-verdict.ts';
@@ -35,10 +37,8 @@ const statusOf = (options: MysqlOptions, observed: Observed): SourceStatus | und
   };
 };
 
-export const publishSource = (options: MysqlOptions, observed: Observed): JsonObject => {
-  const status = statusOf(options, observed);
-  return { ...(options.source && { hasSource: true }), ...(status && { source: { ...status } }) };
-};
+export const publishSource = (options: MysqlOptions, observed: Observed): Published =>
+  serverReport.write({ hasSource: options.source && true, source: statusOf(options, observed) });
 
 /** MySQL replicates on without an error. A commit that still waits on the source is not yet in its position. */
 const surplus = ({ dialect, outside }: Observed): readonly string[] => {

@@ -1,6 +1,9 @@
 /** The wants that write a member's TLS files, and have the running server take them up. Pure. */
+
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import type { Facts } from '../../../model/facts.ts';
+import { field } from '../../../model/fields.ts';
+import { declareNote } from '../../../model/note.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Text } from '../../../model/secret.ts';
 import type { DesiredStage, FileWant, Want } from '../../../model/want.ts';
@@ -13,7 +16,7 @@ import type { MysqlOptions } from '../options.ts';
 import type { TlsPlan } from './decide.ts';
 import { requireVariable } from './mode.ts';
 import { tlsPaths } from './paths.ts';
-import { loadedFrom, loadedKey, type TlsState, tlsStateOf } from './state.ts';
+import { loadedFrom, loadedNote, type TlsState, tlsStateOf } from './state.ts';
 
 type Input = ProfileInput<MysqlOptions>;
 
@@ -82,14 +85,22 @@ const reloadWants = ({ stage, input, observed, tls }: Context): readonly Want[] 
   const because = 'the server takes up its certificate and authorities without a restart';
   return [
     sql(stage, 'reload', input.options.socket, [reloadTls[observed.dialect]], because),
-    note(stage, 'loaded', { notes: { [loadedKey(input.service)]: loaded } }, because),
+    note(stage, 'loaded', { notes: loadedNote(input.service).write(loaded) }, because),
   ];
 };
 
+export const tlsRequiredNote = declareNote(
+  '<service>.tls-required',
+  'The server refuses connections without TLS',
+  {
+    on: field.flag('the agent has switched that on'),
+  },
+);
+
 /** The agent switches off only what it has switched on. */
 const requireWants = ({ stage, input, facts, tls }: Context, isOn: boolean): readonly Want[] => {
-  const key = `${input.service}.tls-required`;
-  const [{ requires }, isNoted] = [tls.plan, facts.state.notes[key]?.['on'] === true];
+  const required = tlsRequiredNote(input.service);
+  const [{ requires }, isNoted] = [tls.plan, required.read(facts.state).on];
   const because = requires ? 'all members connect with TLS' : 'TLS is no longer required';
   const set = sql(
     stage,
@@ -98,7 +109,7 @@ const requireWants = ({ stage, input, facts, tls }: Context, isOn: boolean): rea
     [[`SET GLOBAL ${requireVariable} = ${requires ? 'ON' : 'OFF'}`]],
     because,
   );
-  const noted = note(stage, 'required', { notes: { [key]: requires ? { on: true } : {} } }, because);
+  const noted = note(stage, 'required', { notes: required.write({ on: requires || undefined }) }, because);
   if (!requires) return isNoted ? [set, noted] : [];
   return [...(isNoted ? [] : [noted]), ...(isOn ? [] : [set])];
 };

@@ -1,9 +1,9 @@
 /** Derives the TLS mode that a cluster is to have from its options and its origin. Pure. */
 
+import { rewoundNote } from '../../../cluster/reports/rewind.ts';
 import { isSecureByDefault } from '../../../failover/lossless/origin.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
-import { notedRewind } from '../../../model/rewind.ts';
 import type { RoleRecord } from '../../../model/roles.ts';
 import { type TlsMode, type TlsOption, tlsSettingsOf } from '../../common/tls-option.ts';
 import { spellings, variableName } from '../settings/reserved.ts';
@@ -50,7 +50,7 @@ export const tlsModeIn = (
   isMember = false,
 ): TlsMode | undefined => {
   const record = lastKnown(roles)?.value;
-  const hasPast = isMember || notedRewind(state, 'entered') !== undefined;
+  const hasPast = isMember || rewoundNote().whole(state) !== undefined;
   return tlsModeOf(options, hasPast && record?.writers.length === 0 ? undefined : record);
 };
 

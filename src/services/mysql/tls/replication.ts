@@ -1,7 +1,9 @@
 /** Decides which TLS options a replica's receiver is to have, and when wrong ones are corrected. Pure. */
-import { peerOf, publishedBy } from '../../../failover/role/voters.ts';
+
+import { serverReport } from '../../../failover/role/server-report.ts';
+import { peerStatus } from '../../../model/peer.ts';
 import type { SourceTls } from '../dialect/tls.ts';
-import { noteKeys } from '../notes.ts';
+import { followingNote, renewalNote } from '../notes.ts';
 import type { ReplicationState } from '../observed.ts';
 import { isDelayed } from '../readers/choice.ts';
 import type { ReplicaContext, RoleContext } from '../replication/desired/context.ts';
@@ -45,20 +47,21 @@ export const wrongTls = (follow: ReplicaContext): string | undefined => {
   if (replication === undefined || wanted === undefined) return undefined;
   if (!differs(replication, wanted, isRequiredBySettings(input.options.settings))) return undefined;
   const { io, sql, error, lagSeconds = Number.POSITIVE_INFINITY } = replication;
-  const isNoted = (note: 'renewal' | 'following'): boolean =>
-    facts.state.notes[noteKeys[note](input.service)]?.['epoch'] === decision.epoch;
+  const isOfEpoch = ({ epoch }: { readonly epoch: number | undefined }): boolean => epoch === decision.epoch;
   const isWritable = isPrimaryWritable(follow);
   // A new primary may wait for this replica before it becomes writable.
   const isAwaited =
-    !isNoted('following') &&
-    publishedBy(peerOf(present.role, decision.writer.instance), input.service).readOnly === true;
+    !isOfEpoch(followingNote(input.service).read(facts.state)) &&
+    serverReport.fresh(peerStatus(present.role, decision.writer.instance), input.service).readOnly === true;
   const isDue =
     io === 'running'
       ? isWritable &&
         (lagSeconds <= 1 || isDelayed(follow)) &&
         hasTurn(follow, wanted) &&
         takeover(follow, present.role.arbiter) === undefined
-      : (isWritable || isAwaited) && sql === 'running' && (error !== '' || isNoted('renewal'));
+      : (isWritable || isAwaited) &&
+        sql === 'running' &&
+        (error !== '' || isOfEpoch(renewalNote(input.service).read(facts.state)));
   return isDue && errantNow(follow).length === 0
     ? `its receiver has other TLS options than it needs for ${decision.address}`
     : undefined;

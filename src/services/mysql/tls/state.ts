@@ -1,32 +1,38 @@
 /** Gathers the input of the TLS decisions from the facts, and builds what this member publishes. Pure. */
+
 import * as z from 'zod';
 import { highestClaim } from '../../../cluster/record/epochs.ts';
+import { serviceReport } from '../../../cluster/reports/service.ts';
 import type { BaseFacts, ProfileInput } from '../../../engine/profile/profile.ts';
+import { serverReport } from '../../../failover/role/server-report.ts';
 import { sha256 } from '../../../lib/sha256.ts';
 import type { Facts } from '../../../model/facts.ts';
-import type { JsonObject } from '../../../model/json.ts';
+import { field } from '../../../model/fields.ts';
+import { declareNote } from '../../../model/note.ts';
 import { lastKnown } from '../../../model/reading.ts';
+import type { Published } from '../../../model/report.ts';
 import { accountsNeedTls, requirementOn } from '../accounts/requirement.ts';
 import type { Observed } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
 import { decideTls, decideVerification, type Others, type TlsPlan } from './decide.ts';
 import { certificateSettings, tlsModeIn } from './mode.ts';
 import type { ObservedTls, WrittenTls } from './observed.ts';
-import { type MemberTls, memberTlsIn, sqlClientsIn } from './published.ts';
+import { type MemberTls, memberTlsIn, serverTlsReport, sqlClientsIn } from './published.ts';
 
 type Input = ProfileInput<MysqlOptions>;
 type Seen = BaseFacts & Pick<Facts, 'published'>;
 
-const loadedShape = z.object({
-  digest: z.string(),
-  serves: z.array(z.string()),
-  trusts: z.array(z.string()),
-  until: z.number(),
-});
-type Loaded = z.output<typeof loadedShape>;
-
-/** The note of the last reload. MariaDB does not tell over its socket which certificate it has. */
-export const loadedKey = (service: string): string => `${service}.tls`;
+export const loadedNote = declareNote(
+  '<service>.tls',
+  'The last reload of TLS; MariaDB does not say over its socket which certificate it has',
+  {
+    digest: field.text('of the files'),
+    serves: z.array(z.string()).describe('the authority of the certificate'),
+    trusts: z.array(z.string()).describe('the authorities that it trusts'),
+    until: field.number('when the certificate expires, Unix ms'),
+  },
+);
+type Loaded = z.output<z.ZodObject<typeof loadedNote.fields>>;
 
 export const loadedFrom = ({
   authorities,
@@ -116,9 +122,7 @@ const usableTls = ({ tls, server }: Observed): ObservedTls | undefined => {
 export const tlsStateOf = (input: Input, facts: Seen, observed: Observed): TlsState | undefined => {
   const tls = usableTls(observed);
   if (tls === undefined) return undefined;
-  const loaded =
-    lastKnown(observed.server)?.value.offersTls &&
-    loadedShape.safeParse(facts.state.notes[loadedKey(input.service)]).data;
+  const loaded = lastKnown(observed.server)?.value.offersTls && loadedNote(input.service).whole(facts.state);
   const others = othersOf(input, facts);
   const { presents, ...server } = ownServer(tls, observed, loaded);
   const verifies = decideVerification(tls, server, others);
@@ -131,11 +135,14 @@ export const isRotating = ({ own, authorities, certificates: [main] }: TlsState)
   own.serves.some((id) => id !== main?.id) ||
   own.trusts.join() !== [...new Set(authorities.map(({ id }) => id))].toSorted().join();
 
-export const publishTls = (input: Input, facts: Seen, observed: Observed): JsonObject => {
+export const publishTls = (input: Input, facts: Seen, observed: Observed): Published => {
   const state = tlsStateOf(input, facts, observed);
   if (state !== undefined)
-    return { serverTls: state.own as JsonObject, ...(isRotating(state) && { keysPending: true }) };
+    return {
+      ...serverTlsReport.write({ serverTls: state.own }),
+      ...(isRotating(state) && serviceReport.write({ keysPending: true })),
+    };
   const { options } = input;
   const isChosen = options.tls !== undefined || certificateSettings(options.settings).length > 0;
-  return !isChosen && tlsModeIn(options, facts, true) === 'off' ? { tlsUnset: true } : {};
+  return !isChosen && tlsModeIn(options, facts, true) === 'off' ? serverReport.write({ tlsUnset: true }) : {};
 };

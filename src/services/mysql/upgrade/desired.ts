@@ -1,6 +1,12 @@
 /** Stage `<service>/upgrade`: saves the newest order, and starts each step in a unit that outlives the agent. Pure. */
+
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
-import { newerOrder, orderInForce, upgradeNotes } from '../../../failover/upgrade/order.ts';
+import {
+  newerOrder,
+  orderInForce,
+  upgradeOrderNote,
+  upgradeStepNote,
+} from '../../../failover/upgrade/order.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { type UpgradeJob, type UpgradeOrder, type UpgradeStep, upgradeUnit } from '../../../model/upgrade.ts';
 import type { DesiredStage, WaitWant, Want } from '../../../model/want.ts';
@@ -22,7 +28,7 @@ const pollMs = { own: 2_000, others: 8_000 };
 const stageOf = (service: string): string => `${service}/upgrade`;
 
 const save = (service: string, order: UpgradeOrder, because: string): Want =>
-  evenPaused(note(stageOf(service), 'order', { notes: { [upgradeNotes.order(service)]: order } }, because));
+  evenPaused(note(stageOf(service), 'order', { notes: upgradeOrderNote(service).write(order) }, because));
 
 const start = (
   { service, options }: Input,
@@ -52,12 +58,7 @@ const start = (
     JSON.stringify(job),
   ];
   return [
-    note(
-      stageOf(service),
-      'step',
-      { notes: { [upgradeNotes.step(service)]: { step, at: at.wall } } },
-      because,
-    ),
+    note(stageOf(service), 'step', { notes: upgradeStepNote(service).write({ step, at: at.wall }) }, because),
     command(stageOf(service), step, argv, because),
   ];
 };

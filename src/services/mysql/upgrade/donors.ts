@@ -1,11 +1,12 @@
 /** Chooses the donors of a copy while an upgrade leaves the cluster with two versions. Pure. */
+
 import { isUpgraded } from '../../../failover/upgrade/order.ts';
-import type { JsonObject } from '../../../model/json.ts';
 import type { UpgradeOrder } from '../../../model/upgrade.ts';
+import type { DonorReport } from '../datadir/report.ts';
 
 interface Peer {
   readonly instance: string;
-  readonly report?: JsonObject;
+  readonly report?: DonorReport;
 }
 
 /**
@@ -19,8 +20,8 @@ export const ofOneVersion = <T extends Peer>(
   failures: number,
 ): readonly T[] => {
   if (order === undefined) return peers;
-  const isNew = ({ report }: Peer): boolean => isUpgraded(order, String(report?.['version'] ?? order.from));
+  const isNew = ({ report }: Peer): boolean => isUpgraded(order, report?.version ?? order.from);
   const wantsNew = peers.some((peer) => peer.instance === primary && isNew(peer)) === (failures % 2 === 0);
   const chosen = peers.filter((peer) => isNew(peer) === wantsNew);
-  return chosen.some(({ report }) => report?.['givesCopies'] === true) ? chosen : peers;
+  return chosen.some(({ report }) => report?.givesCopies === true) ? chosen : peers;
 };

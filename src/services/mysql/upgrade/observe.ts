@@ -2,7 +2,7 @@
 
 import type { BaseFacts, ServicePorts } from '../../../engine/profile/profile.ts';
 import { seriesOf } from '../../../failover/election/candidates.ts';
-import { publishedBy } from '../../../failover/role/voters.ts';
+import { serverReport } from '../../../failover/role/server-report.ts';
 import { orderInForce, parseProgress } from '../../../failover/upgrade/order.ts';
 import type { CallContext } from '../../../model/call.ts';
 import { upgradeFile, upgradeUnit } from '../../../model/upgrade.ts';
@@ -39,7 +39,7 @@ export const observeNewerSeries = async (
 ): Promise<Pick<Observed, 'hasNewerSeries'>> => {
   const result = await processes.run([program, '--no-defaults', '--version'], {}, ctx).catch(() => undefined);
   const own = seriesOf(/ Ver (\S+)/.exec(result?.stdout ?? '')?.[1]) ?? 0;
-  return peers.some((peer) => (seriesOf(publishedBy(peer, service).version) ?? own) < own)
+  return peers.some((peer) => (seriesOf(serverReport.anyAge(peer?.status, service).version) ?? own) < own)
     ? { hasNewerSeries: true }
     : {};
 };

@@ -1,8 +1,10 @@
 /** Holds the restart of a replica on which all commits depend, because an upgrade has left another voter passive. Pure. */
+
 import { highestClaim } from '../../../cluster/record/epochs.ts';
 import { newestVoters } from '../../../cluster/voters/listed.ts';
-import { publishedBy } from '../../../failover/role/voters.ts';
+import { serverReport } from '../../../failover/role/server-report.ts';
 import type { Facts } from '../../../model/facts.ts';
+import { peerStatus } from '../../../model/peer.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { UnitWant } from '../../../model/want.ts';
 import type { Observed } from '../observed.ts';
@@ -23,11 +25,7 @@ export const heldForCommits = (
     ({ instance }) => instance !== top.holder.instance,
   );
   const active = replicas.filter(
-    ({ instance }) =>
-      publishedBy(
-        peers.find((peer) => peer.instance === instance),
-        service,
-      ).passive === undefined,
+    ({ instance }) => serverReport.anyAge(peerStatus({ peers }, instance), service).passive === undefined,
   );
   const votes = active.some(({ instance }) => instance === lastKnown(identity)?.value.instance);
   if (!votes || active.length === replicas.length || active.length > top.lossless.acks) return undefined;

@@ -1,10 +1,19 @@
 /** This host's part in an upgrade: its next step, and what it publishes. Pure. */
+
 import { upgradeClusterOf } from '../../../failover/upgrade/cluster.ts';
 import { type NextStep, nextStepOf, stepsDone } from '../../../failover/upgrade/next.ts';
-import { changesSeries, savedOrder, upgradeNotes, wantedRelease } from '../../../failover/upgrade/order.ts';
+import {
+  changesSeries,
+  savedOrder,
+  upgradeStatusReport,
+  upgradeStepNote,
+  upgradeSwitchoverNote,
+  wantedRelease,
+} from '../../../failover/upgrade/order.ts';
 import type { Facts } from '../../../model/facts.ts';
-import type { JsonObject } from '../../../model/json.ts';
 import { lastKnown } from '../../../model/reading.ts';
+import type { Published } from '../../../model/report.ts';
+import type { UpgradeStatus } from '../../../model/upgrade.ts';
 import {
   type UpgradeFailure,
   type UpgradeOrder,
@@ -59,7 +68,7 @@ export const upgradeStateOf = (
   facts: Facts,
   observed: Observed,
   order: UpgradeOrder,
-  own: JsonObject,
+  own: Published,
 ): UpgradeState => {
   const { upgrade, server, unit } = observed;
   if (upgrade?.kind !== 'known') {
@@ -68,8 +77,8 @@ export const upgradeStateOf = (
   }
   const { runs, progress } = upgrade.value;
   const instance = lastKnown(facts.identity)?.value.instance ?? '';
-  const started = facts.state.notes[upgradeNotes.step(service)] ?? {};
-  const running = runs ? upgradeSteps.find((step) => step === started['step']) : undefined;
+  const started = upgradeStepNote(service).read(facts.state);
+  const running = runs ? upgradeSteps.find((step) => step === started.step) : undefined;
   const cluster = upgradeClusterOf(facts, service, { instance, services: { [service]: own } });
   const next: NextStep = running
     ? { kind: 'run', step: running }
@@ -77,8 +86,8 @@ export const upgradeStateOf = (
   const step = next.kind === 'run' ? next.step : undefined;
   const done = stepsDone(order, progress);
   const failed = !runs && progress.failed?.step === step ? progress.failed : undefined;
-  const isWithin = (ms: number, at: unknown): boolean =>
-    typeof at === 'number' && Math.abs(facts.at.wall - at) < ms;
+  const isWithin = (ms: number, at: number | undefined): boolean =>
+    at !== undefined && Math.abs(facts.at.wall - at) < ms;
   const awaitsServer = step === 'tables' && lastKnown(unit)?.value.active !== 'active';
   return {
     next,
@@ -87,7 +96,7 @@ export const upgradeStateOf = (
       runs ||
       awaitsServer ||
       isWithin(retryMs, failed?.at) ||
-      (started['step'] === step && isWithin(restartMs, started['at'])),
+      (started.step === step && isWithin(restartMs, started.at)),
     isBusy: running === 'stop' || step === 'install' || step === 'tables',
     holdsServer: running === 'stop' || step === 'install',
     failure:
@@ -109,7 +118,7 @@ export const activityOf = (
   if (next.kind === 'run') return stepText(next.step, order);
   if (next.kind === 'wait') return `waits: ${next.because}`;
   if (next.kind !== 'switchover') return '';
-  const { number, because } = state.notes[upgradeNotes.switchover(service)] ?? {};
+  const { number, because } = upgradeSwitchoverNote(service).read(state);
   return number === order.number && because ? `cannot switch over yet: ${because}` : 'switches over';
 };
 
@@ -117,13 +126,16 @@ export const publishUpgrade = (
   service: string,
   facts: Facts,
   observed: Observed,
-  own: () => JsonObject,
-): JsonObject => {
+  own: () => Published,
+): Published => {
   const order = savedOrder(facts, service);
   if (order === undefined) return {};
-  if (order.ended) return { upgrade: { order, done: [], state: 'settled', activity: '', successors: [] } };
+  if (order.ended)
+    return upgradeStatusReport.write({
+      upgrade: { order, done: [], state: 'settled', activity: '', successors: [] },
+    });
   const { next, done, isBusy, failure } = upgradeStateOf(service, facts, observed, order, own());
-  const upgrade = {
+  const upgrade: UpgradeStatus = {
     order,
     done,
     state: isBusy ? 'busy' : next.kind === 'rest' || next.kind === 'end' ? 'settled' : 'waiting',
@@ -131,5 +143,5 @@ export const publishUpgrade = (
     successors: next.kind === 'switchover' && !mustStopAcknowledging(order, observed) ? next.successors : [],
     ...(failure && { failure }),
   };
-  return { upgrade };
+  return upgradeStatusReport.write({ upgrade });
 };

@@ -1,10 +1,10 @@
 /** The checks of backups. They read the notes of the timers' runs and the server's own queue, never the repository. */
 
-import { withPeersBackups, withPeersProofs } from '../../../cluster/backup-peers.ts';
+import type { BackupsReport } from '../../../cluster/reports/backups.ts';
+import { withPeersBackups, withPeersProofs } from '../../../cluster/reports/backups.ts';
 import type { Files } from '../../../host/files/port.ts';
 import { messageOf } from '../../../lib/message.ts';
 import { showDuration } from '../../../lib/quantity.ts';
-import type { JsonObject } from '../../../model/json.ts';
 import { unitNameOf } from '../../../model/program.ts';
 import { backupUnitOf } from '../../../model/repository.ts';
 import type { Instant } from '../../../model/time.ts';
@@ -56,7 +56,7 @@ export const checkBackups = async (
   backed: Backed,
   files: Files,
   { wall, mono }: Instant,
-  peers: readonly JsonObject[] = [],
+  peers: readonly BackupsReport[] = [],
 ): Promise<readonly CheckVerdict[]> => {
   const { service } = backed;
   const { full, incremental = full, verify } = repositoryOf(backed);

@@ -2,13 +2,15 @@
  * Decides what fills an empty data directory. A unit of its own reads the repository, and restores if `backup.begin` says
  * so. A new database is made only after it has answered that there is no backup. Pure.
  */
+
 import { runtimeDirectory } from '../../../model/places.ts';
 import { type BeginAnswer, backupUnitOf, beginEmpty, notesOf } from '../../../model/repository.ts';
 import type { FileWant, Want } from '../../../model/want.ts';
 import { textFile } from '../../common/desired-files.ts';
+import { stoppedTimer, unitPathOf } from '../../common/desired-timer.ts';
 import { fingerprintOf } from '../../common/fingerprint.ts';
 import { waitFor } from '../../common/wants.ts';
-import { commandUnit, stoppedTimer, unitPathOf } from './desired-timers.ts';
+import { commandUnit, timerFilesOf } from './desired-timers.ts';
 import type { BackupsSeen } from './observe.ts';
 import type { Backed } from './options.ts';
 
@@ -50,7 +52,7 @@ export const beginWants = (
   const wait = waitFor('local', until, [unit], `${failed}see journalctl -u ${unit}`);
   if (state?.kind !== 'known' || !['inactive', 'failed'].includes(state.value.active)) return [wait];
   // Started again with the new data, a timer makes the first backup at once.
-  const stopped = seen.timers.map((timer) => stoppedTimer(service, timer, 'there is no data'));
+  const stopped = seen.timers.map((timer) => stoppedTimer(timerFilesOf(service, timer), 'there is no data'));
   if (answer !== undefined && isFresh(answer, now))
     return answer.refusal === undefined ? stopped : [{ kind: 'refuse', ...answer.refusal }];
   const because = 'the data directory is empty, and the repository may have backups';

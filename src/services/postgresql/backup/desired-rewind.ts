@@ -1,11 +1,12 @@
 /** Puts the data that `agent rewind` has restored in the place of the server's. Each step follows from what is seen. Pure. */
+
 import { rewindNames } from '../../../model/repository.ts';
 import type { Step } from '../../../model/step.ts';
 import type { Instant } from '../../../model/time.ts';
 import type { Want } from '../../../model/want.ts';
 import { note } from '../../common/desired-steps.ts';
 import { waitFor } from '../../common/wants.ts';
-import { loginNoteOf } from '../desired-login.ts';
+import { loginNote } from '../notes.ts';
 import type { Disk } from '../observed.ts';
 import type { Input } from '../options.ts';
 import { placesOf } from '../places.ts';
@@ -28,7 +29,7 @@ export const rewindWants = (input: Input, disk: Disk, at: Instant): readonly Wan
   const argv = ['/bin/sh', '-c', swap, 'swap', data, keptPathOf(input, at), `${folder}/${rewindNames.ready}`];
   const steps: readonly Step[] = [
     { id: `${service}/unit.stop/${unit}`, kind: 'unit.stop', unit, because },
-    note(service, { [loginNoteOf(service)]: {} }, 'the restored data may be older than the login'),
+    note(service, loginNote(service).clear(), 'the restored data may be older than the login'),
     {
       id: `${service}/command.run/rewind`,
       kind: 'command.run',

@@ -7,8 +7,8 @@ import type { FileWant, UnitWant, Want } from '../../../model/want.ts';
 import type { TlsMaterial, TlsSource } from '../../../tls/sources.ts';
 import { textFile } from '../../common/desired-files.ts';
 import { runningUnit } from '../../common/desired-stage.ts';
+import { unitPathOf } from '../../common/desired-timer.ts';
 import { fingerprintOf } from '../../common/fingerprint.ts';
-import { unitPathOf } from './desired-timers.ts';
 import { type Backed, configPathOf, repositoryOf } from './options.ts';
 
 type Named = Pick<Backed, 'service' | 'config'>;

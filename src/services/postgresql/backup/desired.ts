@@ -4,13 +4,14 @@ import type { Facts } from '../../../model/facts.ts';
 import { backupUnitOf, locationOf } from '../../../model/repository.ts';
 import type { DesiredStage, PackageWant, Want } from '../../../model/want.ts';
 import { sideStage } from '../../common/desired-stage.ts';
+import { timerRemoval, timerWants, unitPathOf } from '../../common/desired-timer.ts';
 import { beginOfRewind } from '../../common/replication/rewind.ts';
 import type { Input } from '../options.ts';
 import { backedOf } from './backed.ts';
 import { beginFiles, beginWants, begunWants } from './desired-begin.ts';
 import { serverLeaves, serverRemoval, serverWants } from './desired-server.ts';
 import { archiveScriptFile, settingsWant } from './desired-settings.ts';
-import { removal, repositoryWants, timers, timerWants, turnWants, unitPathOf } from './desired-timers.ts';
+import { repositoryWants, timerFilesOf, timers, turnWants } from './desired-timers.ts';
 import type { BackupsSeen } from './observe.ts';
 import { configPathOf, repositoryOf } from './options.ts';
 
@@ -58,18 +59,20 @@ export const backupStages = (
         ];
   const proofs =
     backed?.backup.verify === undefined
-      ? stage('proofs', [], seen.timers.includes('proof') ? removal(service, 'proof') : [])
+      ? stage('proofs', [], seen.timers.includes('proof') ? timerRemoval(timerFilesOf(service, 'proof')) : [])
       : stage(
           'proofs',
           [...(backed.isMember ? [service] : []), `${service}/backups`],
-          timerWants(service, 'proof'),
+          timerWants(timerFilesOf(service, 'proof')),
         );
   const server = backed?.isMember
     ? stage('pgbackrest', [`${service}/backups`], serverWants(backed, seen.tls))
     : stage('pgbackrest', [], seen.hasServer ? serverRemoval(input) : []);
   if (backed === undefined) {
     const keys: Want = { kind: 'absent', path: configPathOf(service, config), because: 'it holds keys' };
-    const wants = seen.timers.includes('backup') ? [keys, ...removal(service, 'backup')] : [];
+    const wants = seen.timers.includes('backup')
+      ? [keys, ...timerRemoval(timerFilesOf(service, 'backup'))]
+      : [];
     return [...stage('backups', [service], wants), ...server, ...proofs];
   }
   const wants = [
@@ -77,7 +80,7 @@ export const backupStages = (
     pgbackrest,
     settingsWant(backed, facts),
     ...(backed.isMember ? [archiveScriptFile(backed, facts)] : []),
-    ...timerWants(service, 'backup'),
+    ...timerWants(timerFilesOf(service, 'backup')),
     ...repositoryWants(service, locationOf(repositoryOf(backed)), facts),
     ...(backed.isMember ? turnWants(service, facts, seen.isRunning === true) : []),
   ];

@@ -1,8 +1,8 @@
 /** Adds backups to the profile: their validation, stages, checks and files. */
 
-import { publishedBy } from '../../../cluster/backup-peers.ts';
+import { backupsReport } from '../../../cluster/reports/backups.ts';
 import type { Profile } from '../../../engine/profile/profile.ts';
-import { publishTurn } from '../../../failover/members/backup-turn.ts';
+import { backupPeersOf, publishTurn } from '../../../failover/members/backup-turn.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { locationOf } from '../../../model/repository.ts';
 import { tlsMaterial } from '../../../tls/sources.ts';
@@ -52,16 +52,18 @@ export const withBackups = (server: Postgresql): Postgresql => ({
       ...own,
       ...observed.backups?.shared,
       ...publishRewind(facts),
-      backupRepository: locationOf(repositoryOf(backed)),
-      verifies: input.options.backup?.verify !== undefined,
-      backsUp: observed.backups?.hasServer === true,
+      ...backupsReport.write({
+        backupRepository: locationOf(repositoryOf(backed)),
+        verifies: input.options.backup?.verify !== undefined,
+        backsUp: observed.backups?.hasServer === true,
+      }),
     };
     return { ...fields, ...publishTurn(input.service, facts, fields) };
   },
   check: async (input, base, ports, ctx, seen) => {
     const [own, backed] = [await server.check(input, base, ports, ctx, seen), backedOf(input)];
     if (backed === undefined) return own;
-    const peers = backed.isMember ? publishedBy(base.peers, input.service) : [];
+    const peers = backed.isMember ? [...backupPeersOf(base.peers, input.service).values()] : [];
     return [...own, ...(await timed(input.service, () => checkBackups(backed, ports.files, base.at, peers)))];
   },
   leaves: (input) => {

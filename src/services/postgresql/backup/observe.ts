@@ -1,20 +1,21 @@
 /** What the host has of a service's backups: their timers, and the run that fills an empty data directory. */
 
-import { publishBackups } from '../../../cluster/backup-peers.ts';
+import { publishBackups } from '../../../cluster/reports/backups.ts';
 import type { ServicePorts } from '../../../engine/profile/profile.ts';
 import type { Files } from '../../../host/files/port.ts';
 import { decodeBackupStatus } from '../../../model/backup-status.ts';
 import type { CallContext } from '../../../model/call.ts';
-import type { JsonObject } from '../../../model/json.ts';
 import { runtimeDirectory, stateDirectory } from '../../../model/places.ts';
 import type { Reading } from '../../../model/reading.ts';
+import type { Published } from '../../../model/report.ts';
 import { type BeginAnswer, backupUnitOf, decodeAnswer, notesOf } from '../../../model/repository.ts';
 import type { Instant } from '../../../model/time.ts';
 import type { UnitState } from '../../../model/units.ts';
 import { decodeVerificationStatus } from '../../../model/verification-status.ts';
 import type { TlsMaterial } from '../../../tls/sources.ts';
+import { unitPathOf } from '../../common/desired-timer.ts';
 import { attempt, unitOf } from '../../common/observe.ts';
-import { type Timer, timerPathOf, timers, unitPathOf } from './desired-timers.ts';
+import { type Timer, timerPathOf, timers } from './desired-timers.ts';
 
 export interface BackupsSeen {
   readonly timers: readonly Timer[];
@@ -27,7 +28,7 @@ export interface BackupsSeen {
   /** Absent without backups. */
   readonly begin?: { readonly unit: Reading<UnitState>; readonly answer: BeginAnswer | undefined };
   /** What other members need of the timers' notes. */
-  readonly shared?: JsonObject;
+  readonly shared?: Published;
 }
 
 export const readJobNotes = async (service: string, files: Files) => {

@@ -9,6 +9,7 @@ import { memberTlsMode, sslModeOf } from '../desired-tls.ts';
 import type { Input } from '../options.ts';
 import { placesOf } from '../places.ts';
 import { memberPlacesOf, replicator } from './places.ts';
+import { memberReport } from './reports.ts';
 /** The password is derived, so that it needs neither quoting nor normalizing. */
 export const replicatorPassword = ({ secrets }: Pick<Facts, 'secrets'>): Secret | undefined => {
   const key = lastKnown(secrets)?.value.credentials['replication'];
@@ -41,7 +42,7 @@ export const conninfoOf = (input: Input, { peers }: Pick<Facts, 'peers'>, addres
   const { authority, port } = placesOf(input);
   const { certificate } = memberPlacesOf(input);
   const isNamed = peers.some(
-    ({ status }) => status?.services[input.service]?.['certifiedAddress'] === address,
+    ({ status }) => memberReport.anyAge(status, input.service).certifiedAddress === address,
   );
   const tls =
     memberTlsMode(input.options) === 'off'

@@ -12,6 +12,7 @@ import { commandOf } from '../../common/desired-unit.ts';
 import { stopUnit, waitFor } from '../../common/wants.ts';
 import { restoreScriptPath, restoreWants } from '../backup/desired-fill.ts';
 import { uniqueOf } from '../desired-data.ts';
+import { fillNote } from '../notes.ts';
 import type { Input } from '../options.ts';
 import type { Binaries } from '../places.ts';
 import { account, placesOf } from '../places.ts';
@@ -127,18 +128,16 @@ const runWants = ({ stage, input }: Pass, args: readonly string[], because: stri
 export const fillWants = (pass: Pass, { bin }: Binaries, { server, fill }: MemberFile): readonly Want[] => {
   const { stage, input, facts, observed } = pass;
   const [{ unit }, { fillUnit }] = [placesOf(input), memberPlacesOf(input)];
-  const key = `${input.service}.fill`;
-  const last = facts.state.notes[key]?.['server'] === server ? facts.state.notes[key] : undefined;
-  const [tries, sinceMs] = [
-    Number(last?.['tries'] ?? 0),
-    Math.abs(facts.at.wall - Number(last?.['at'] ?? 0)),
-  ];
+  const noted = fillNote(input.service).read(facts.state);
+  const last = noted.server === server ? noted : undefined;
+  const tries = last?.tries ?? 0;
+  const sinceMs = Math.abs(facts.at.wall - (last?.at ?? 0));
   const error = memberDiskOf(observed)?.fillError;
   const waiting = (because: string): Want => ({
     ...waitFor('barrier', 'this server has the data', [fillUnit], because),
     due: facts.at.mono + Math.min(retryMs, last ? 300 + sinceMs / 10 : 300),
   });
-  if (observed.cluster?.isFilling) return [waiting(`it comes from ${last?.['from']}`)];
+  if (observed.cluster?.isFilling) return [waiting(`it comes from ${last?.from}`)];
   if (sinceMs < retryMs * Math.min(tries, 12))
     return [waiting(`the last try has ended: ${error || `see journalctl -u ${fillUnit}`}`)];
   const [donors, primary] = [donorsOf(input, facts), holderReport(input, facts)];
@@ -168,7 +167,11 @@ export const fillWants = (pass: Pass, { bin }: Binaries, { server, fill }: Membe
       ? []
       : [stopUnit(stage, unit, 'its data is replaced')]),
     ...restoring,
-    noteStep(pass, key, { server, tries: tries + 1, at: facts.at.wall, from: origin }, because),
+    noteStep(
+      pass,
+      fillNote(input.service).write({ server, tries: tries + 1, at: facts.at.wall, from: origin }),
+      because,
+    ),
     ...runWants(
       pass,
       [

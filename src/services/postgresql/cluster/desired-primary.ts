@@ -7,9 +7,10 @@ import { pauseInForce } from '../../../model/state.ts';
 import type { DoWant, Want } from '../../../model/want.ts';
 import { noteActivation, withLease } from '../../common/replication/activation.ts';
 import type { Decided } from '../../common/replication/driver.ts';
-import { inIncarnation, roleNotes } from '../../common/replication/notes.ts';
+import { inIncarnation, resigningNote, unattachedNote } from '../../common/replication/notes.ts';
 import { evenPaused, refuse } from '../../common/wants.ts';
 import { uniqueOf } from '../desired-data.ts';
+import { replicatorNote } from '../notes.ts';
 import { placesOf } from '../places.ts';
 import { asked } from '../settings.ts';
 import { replicatorPassword } from './connection.ts';
@@ -61,7 +62,7 @@ export const promotionWants = (context: Context, decision: Decided<'open'>): rea
   const { epoch, because } = decision;
   const history = `${placesOf(input).data}/pg_wal/${historyName(server.timeline)}`;
   const tagging = [
-    noteStep(context, roleNotes.unattached(input.service), inIncarnation(facts, { epoch }), because),
+    noteStep(context, unattachedNote(input.service).write(inIncarnation(facts, { epoch })), because),
     writeStep(
       context,
       history,
@@ -94,10 +95,10 @@ const rewindGrants = [
 /** This commit waits for no replica, because none may be able to log in without it. */
 const replicatorWants = (context: Context): readonly Want[] => {
   const { input, facts, server, role } = context;
-  const [key, password] = [`${input.service}.replicator`, replicatorPassword(facts)];
+  const [noted, password] = [replicatorNote(input.service), replicatorPassword(facts)];
   if (password === undefined) return [];
   const set = `${secretTag(password)} ${role.local.start}`;
-  if (server.hasReplicator && facts.state.notes[key]?.['set'] === set) return [];
+  if (server.hasReplicator && noted.read(facts.state).set === set) return [];
   const because = 'replicas log in with the key replication';
   const statements = [
     'SET synchronous_commit = local',
@@ -106,13 +107,16 @@ const replicatorWants = (context: Context): readonly Want[] => {
     `DO $$ BEGIN CREATE ROLE ${replicator}; EXCEPTION WHEN duplicate_object THEN END $$`,
     [
       `ALTER ROLE ${replicator} LOGIN REPLICATION PASSWORD '`,
-      ...scramVerifiers(password, uniqueOf(facts, key)),
+      ...scramVerifiers(password, uniqueOf(facts, noted.key)),
       "'",
     ],
     ...rewindGrants,
     'COMMIT',
   ];
-  return [sqlStep(context, 'replicator', statements, because), noteStep(context, key, { set }, because)];
+  return [
+    sqlStep(context, 'replicator', statements, because),
+    noteStep(context, noted.write({ set }), because),
+  ];
 };
 
 export const serveWants = (context: Context, { epoch, noted }: Decided<'serve'>): readonly Want[] => [
@@ -136,7 +140,7 @@ export const resignWants = (context: Context, { order, because }: Decided<'resig
   plannedStop(
     context,
     because,
-    noteStep(context, roleNotes.resigning(context.input.service), { id: order.id }, because),
+    noteStep(context, resigningNote(context.input.service).write({ id: order.id }), because),
   );
 
 /** How long a primary may let every login time out, ms. */

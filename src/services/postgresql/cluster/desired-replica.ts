@@ -6,7 +6,7 @@ import { lastKnown } from '../../../model/reading.ts';
 import type { Voter } from '../../../model/roles.ts';
 import type { DoWant, Want } from '../../../model/want.ts';
 import type { Decided } from '../../common/replication/driver.ts';
-import { inIncarnation, isUnattached, roleNotes } from '../../common/replication/notes.ts';
+import { inIncarnation, isUnattached, unattachedNote, witnessNote } from '../../common/replication/notes.ts';
 import { evenFull, evenPaused, refuse, stopUnit, waitFor } from '../../common/wants.ts';
 import { placesOf } from '../places.ts';
 import { orderWants } from './desired-fill.ts';
@@ -27,7 +27,7 @@ type Context = Present & Pass;
 /** A former primary abstains only until it is given a source. */
 export const attachSteps = (pass: Pass, address: string, because: string, more = {}): readonly DoWant[] => [
   ...(isUnattached(pass.facts, pass.input.service)
-    ? [noteStep(pass, roleNotes.unattached(pass.input.service), {}, 'it replicates again')]
+    ? [noteStep(pass, unattachedNote(pass.input.service).clear(), 'it replicates again')]
     : []),
   ...settingSteps(pass, { ...receivingFrom(pass, address), ...more }, because),
 ];
@@ -141,8 +141,7 @@ export const followWants = (context: Context, { writer, epoch }: Decided<'follow
       ? [
           noteStep(
             context,
-            roleNotes.witness(input.service),
-            inIncarnation(facts, note),
+            witnessNote(input.service).write(inIncarnation(facts, note)),
             'it vouches for the commits that it acknowledges',
           ),
         ]

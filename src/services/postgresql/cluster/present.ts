@@ -1,16 +1,18 @@
 /** Builds the input of the role decision for a member, and what its agent publishes. Pure. */
 
 import { activationOf } from '../../../cluster/record/epochs.ts';
+import { serviceReport } from '../../../cluster/reports/service.ts';
 import { addressOf } from '../../../cluster/voters/listed.ts';
 import { wantedDurability } from '../../../failover/lossless/origin.ts';
 import type { DurabilityReport } from '../../../failover/lossless/report.ts';
+import { serverReport } from '../../../failover/role/server-report.ts';
 import type { RoleInput } from '../../../failover/role/types.ts';
 import type { Facts } from '../../../model/facts.ts';
-import type { JsonObject } from '../../../model/json.ts';
 import { lastKnown } from '../../../model/reading.ts';
+import type { Published } from '../../../model/report.ts';
 import type { ClaimEntry } from '../../../model/roles.ts';
 import { stallSeconds } from '../../../model/switchover.ts';
-import { isUnattached, parseActivationNote, roleNotes } from '../../common/replication/notes.ts';
+import { activationIn, isUnattached, resigningNote } from '../../common/replication/notes.ts';
 import { roleInputOf } from '../../common/replication/role-input.ts';
 import { declinedOrder, ordersIn } from '../../common/replication/switchover.ts';
 import { defaultsOf, type Observed } from '../observed.ts';
@@ -25,6 +27,7 @@ import {
   isPromoting,
   memberDiskOf,
   memberOf,
+  memberReport,
   witnessNoteOf,
 } from './reports.ts';
 import { quorumNames } from './role-settings.ts';
@@ -137,7 +140,7 @@ export const presentOf = (input: Input, facts: Facts, observed: Observed): Prese
   const server = withPendingSource(reading.value, observed);
   const seen = { input, facts, observed, member, server };
   const { report, passive } = reportOf(seen);
-  const opening = parseActivationNote(facts.state.notes[roleNotes.opening(service)]);
+  const opening = activationIn(facts.state, service);
   const declined =
     (passive.passive && ordersIn(facts).find(({ to }) => to === self.instance)?.id) ??
     declinedOrder(service, facts, server, positions);
@@ -186,63 +189,67 @@ export const hasReclaimed = (facts: Facts, server: string | undefined): boolean 
 const isRestarting = ({ service }: Input, facts: Facts, observed: Observed): boolean =>
   memberDiskOf(observed)?.isLowering === true ||
   hasReclaimed(facts, memberOf(observed)?.server) ||
-  ordersIn(facts).some(({ id }) => id === facts.state.notes[roleNotes.resigning(service)]?.['id']);
+  ordersIn(facts).some(({ id }) => id === resigningNote(service).read(facts.state).id);
 
 const isStarting = ({ unit }: Observed): boolean =>
   unit.kind === 'known' && !['inactive', 'failed'].includes(unit.value.active);
 
-const ofPrimary = (present: Present): JsonObject => {
+const ofPrimary = (present: Present): Published => {
   const { facts, server } = present;
   const list = lastKnown(facts.roles)?.value.voters.at(-1);
   const isInForce = list !== undefined && ['', quorumNames(present)].includes(server.standbyNames);
-  return {
+  return memberReport.write({
     oldestWal: String(server.oldestWal),
     admitsReplicas: server.hasReplicator,
     ...(isInForce && { waitsForList: list.number }),
-  };
+  });
 };
 
-const ofServer = (present: Present): JsonObject => {
+const ofServer = (present: Present): Published => {
   const { input, facts, server, role } = present;
   const { report, counted, passive } = reportOf(present);
   const { version = '', blank, received, declined } = role.local;
   const { readOnly, streams, lagSeconds, system, limits } = server;
   const inquiry = [facts, ...facts.peers.map(({ status }) => status)].find((one) => one?.inquiry)?.inquiry;
   return {
-    version,
-    blank,
-    executed: counted,
-    readOnly,
-    received,
-    streams,
-    system,
-    limits,
-    port: input.options.port,
-    replicatesFrom: server.source ?? null,
-    lagSeconds: lagSeconds ?? null,
-    durability: report,
-    ...passive,
-    ...(declined !== undefined && { declined }),
-    ...(server.isReplayPaused && { halted: 'stopped' }),
-    // No client can keep the server from stopping.
-    ...(inquiry && { blockers: { id: inquiry.id, found: [], behind: (lagSeconds ?? 0) > stallSeconds } }),
-    ...(readOnly ? { held: role.paused === true, leased: facts.lease?.kind === 'held' } : ofPrimary(present)),
+    ...serverReport.write({
+      version,
+      blank,
+      executed: counted,
+      readOnly,
+      received,
+      streams,
+      port: input.options.port,
+      replicatesFrom: server.source ?? null,
+      lagSeconds: lagSeconds ?? null,
+      durability: report,
+      ...passive,
+      ...(declined !== undefined && { declined }),
+      ...(server.isReplayPaused && { halted: 'stopped' }),
+      // No client can keep the server from stopping.
+      ...(inquiry && { blockers: { id: inquiry.id, found: [], behind: (lagSeconds ?? 0) > stallSeconds } }),
+      ...(readOnly && { held: role.paused === true, leased: facts.lease?.kind === 'held' }),
+    }),
+    ...memberReport.write({ system, limits }),
+    ...(!readOnly && ofPrimary(present)),
   };
 };
 
-export const publishMember = (input: Input, observed: Observed, facts: Facts): JsonObject => {
+export const publishMember = (input: Input, observed: Observed, facts: Facts): Published => {
   const [member, present] = [memberOf(observed), presentOf(input, facts, observed)];
   const isOrdered = memberDiskOf(observed)?.order.kind === 'ok';
   return {
-    dialect: 'postgresql',
-    elects: 'first',
-    dataId: observed.login?.dataId ?? null,
-    ...(member && { server: member.server, adopted: member.adopted === true }),
-    ...(facts.dataBytes !== undefined && { dataBytes: facts.dataBytes }),
-    ...(facts.rebuild?.kind === 'go' && { rebuilds: true }),
-    ...(isOrdered && isUnattached(facts, input.service) && { rejoins: true }),
-    ...(observed.cluster?.isDown &&
-      !isRestarting(input, facts, observed) && { down: true, starts: isStarting(observed) }),
+    ...serviceReport.write({ dataId: observed.login?.dataId ?? null }),
+    ...serverReport.write({
+      dialect: 'postgresql',
+      elects: 'first',
+      ...(member && { server: member.server, adopted: member.adopted === true }),
+      ...(facts.dataBytes !== undefined && { dataBytes: facts.dataBytes }),
+      ...(facts.rebuild?.kind === 'go' && { rebuilds: true }),
+      ...(isOrdered && isUnattached(facts, input.service) && { rejoins: true }),
+      ...(observed.cluster?.isDown &&
+        !isRestarting(input, facts, observed) && { down: true, starts: isStarting(observed) }),
+    }),
     ...(typeof present !== 'string' && !isPromoting(observed) && ofServer(present)),
   };
 };

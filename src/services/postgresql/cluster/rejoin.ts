@@ -2,7 +2,7 @@
 
 import type { BaseFacts } from '../../../engine/profile/profile.ts';
 import { lastKnown } from '../../../model/reading.ts';
-import { noteOf, roleNotes } from '../../common/replication/notes.ts';
+import { currentNote, unattachedNote, witnessNote } from '../../common/replication/notes.ts';
 import type { Observed } from '../observed.ts';
 import type { Input } from '../options.ts';
 import type { MemberFile, ServerState } from './observed.ts';
@@ -20,9 +20,10 @@ export type Obstacle =
 
 /** Whether every successor since this data last had a role was proved to have all acknowledged commits. */
 const wasHandedOver = (input: Input, facts: BaseFacts, member: MemberFile): boolean => {
-  const notes = [roleNotes.witness, roleNotes.unattached].map((key) =>
-    Number(noteOf(facts, key(input.service))?.['epoch'] ?? 0),
-  );
+  const notes = [
+    currentNote(facts, witnessNote(input.service))?.epoch ?? 0,
+    currentNote(facts, unattachedNote(input.service))?.epoch ?? 0,
+  ];
   const last = Math.max(1, member.fill?.epoch ?? 0, ...notes);
   const since = lastKnown(facts.roles)?.value.opened.filter(({ epoch }) => epoch > last) ?? [];
   return since.length > 0 && since.every(({ handover }) => handover?.kind === 'complete');

@@ -1,31 +1,52 @@
 /** Reads what the other members publish, and this member's own identity and notes. Pure. */
 
+import * as z from 'zod';
 import { lastActivated } from '../../../cluster/record/epochs.ts';
 import { addressOf } from '../../../cluster/voters/listed.ts';
 import type { BaseFacts } from '../../../engine/profile/profile.ts';
 import type { WitnessNote } from '../../../failover/lossless/testimony.ts';
-import { peerOf, publishedIn } from '../../../failover/role/voters.ts';
-import { isFields } from '../../../lib/json.ts';
+import { serverReport } from '../../../failover/role/server-report.ts';
+import { field } from '../../../model/fields.ts';
+import { peerStatus } from '../../../model/peer.ts';
 import { lastKnown } from '../../../model/reading.ts';
+import { declareReport } from '../../../model/report.ts';
 import type { ClaimEntry, Voter } from '../../../model/roles.ts';
 import type { ServerView } from '../../common/replication/driver.ts';
-import { noteOf, roleNotes } from '../../common/replication/notes.ts';
+import { currentNote, witnessNote } from '../../common/replication/notes.ts';
 import type { Observed } from '../observed.ts';
 import type { Input } from '../options.ts';
 import type { MemberDisk, MemberFile, ServerState } from './observed.ts';
 
+export const memberReport = declareReport('A member of a PostgreSQL cluster', {
+  system: field.text('the system identifier of its data'),
+  limits: z
+    .record(z.string(), z.number())
+    .describe('the settings that a standby must have at least as high as its primary'),
+  oldestWal: z
+    .string()
+    .regex(/^\d+$/)
+    .describe('on the primary: the position at which its oldest WAL segment starts'),
+  admitsReplicas: field.flag('on the primary: the role for replication exists'),
+  waitsForList: field.number(
+    'on the primary: the number of the list of voters outside of which no standby acknowledges',
+  ),
+  memberCertificate: field.text(
+    "whether it `presents` a member's certificate, `demands` one, `refuses` any, or has `none`",
+  ),
+  certifiedAddress: field.text("the address that its server's certificate names"),
+});
+
 export const reportBy = ({ service }: Input, facts: BaseFacts, instance: string) => {
-  const fields = peerOf(facts, instance)?.status?.services[service];
-  const { system, oldestWal, waitsForList, admitsReplicas, limits } = fields ?? {};
-  return {
-    ...publishedIn(fields),
-    system: typeof system === 'string' ? system : undefined,
-    oldestWal: /^\d+$/.test(String(oldestWal)) ? BigInt(String(oldestWal)) : 0n,
-    /** The number of the list of voters outside of which no standby acknowledges. */
-    waitsForList: typeof waitsForList === 'number' ? waitsForList : 0,
-    admitsReplicas: admitsReplicas === true,
-    limits: isFields(limits) ? limits : {},
-  };
+  const status = peerStatus(facts, instance);
+  const {
+    system,
+    oldestWal = 0,
+    waitsForList = 0,
+    admitsReplicas,
+    limits = {},
+  } = memberReport.fresh(status, service);
+  const server = serverReport.fresh(status, service);
+  return { ...server, system, oldestWal: BigInt(oldestWal), waitsForList, admitsReplicas, limits };
 };
 
 export const activeEpoch = ({ roles }: BaseFacts): ClaimEntry | undefined => {
@@ -58,8 +79,8 @@ export const otherWitnesses = (input: Input, facts: BaseFacts): readonly Voter[]
     })
     .map(({ instance, address }) => ({ instance, address }));
 
-export const witnessNoteOf = ({ service }: Input, facts: BaseFacts) =>
-  noteOf(facts, roleNotes.witness(service)) as WitnessNote | undefined;
+export const witnessNoteOf = ({ service }: Input, facts: BaseFacts): WitnessNote | undefined =>
+  currentNote(facts, witnessNote(service));
 
 export const memberDiskOf = ({ cluster }: Observed): MemberDisk | undefined =>
   cluster && lastKnown(cluster.files)?.value;

@@ -1,10 +1,12 @@
 /** The settings that make a server a primary, a replica or a draining standby. A reload applies them. Pure. */
 
+import { isNoted } from '../../../model/note.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { DoWant } from '../../../model/want.ts';
 import { shareOf } from '../../common/desired-files.ts';
 import { mib } from '../../common/options.ts';
 import { hashOf } from '../desired-files.ts';
+import { signalledNote } from '../notes.ts';
 import { placesOf } from '../places.ts';
 import { asked, line } from '../settings.ts';
 import { conninfoOf, standbyName } from './connection.ts';
@@ -72,11 +74,9 @@ export const settingSteps = (pass: Pass, values: Values, because: string): reado
       : [writeStep(pass, memberPlacesOf(input).role, text, because)];
   const server = serverOf(observed);
   if (server === undefined) {
-    const [key, signalled] = [
-      `${input.service}.signalled`,
-      `${fingerprint} ${lastKnown(observed.unit)?.value.invocation}`,
-    ];
-    if (writing.length === 0 && pass.facts.state.notes[key]?.['signalled'] === signalled) return [];
+    const signalled = `${fingerprint} ${lastKnown(observed.unit)?.value.invocation}`;
+    const notes = signalledNote(input.service).write({ signalled });
+    if (writing.length === 0 && isNoted(pass.facts.state, notes)) return [];
     const argv = ['systemctl', 'kill', '--kill-who=main', '--signal=SIGHUP', placesOf(input).unit];
     return [
       ...writing,
@@ -84,7 +84,7 @@ export const settingSteps = (pass: Pass, values: Values, because: string): reado
         kind: 'do',
         step: { id: `${stage}/command.run/reload`, kind: 'command.run', argv, timeoutMs: 10_000, because },
       },
-      noteStep(pass, key, { signalled }, because),
+      noteStep(pass, notes, because),
     ];
   }
   const resets = server.overridden

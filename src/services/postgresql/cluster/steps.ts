@@ -1,9 +1,9 @@
 /** Builders for the steps of a member. Pure. */
 
-import { defaultTerms } from '../../../failover/lease/terms.ts';
 import type { Facts } from '../../../model/facts.ts';
-import type { JsonObject } from '../../../model/json.ts';
 import type { Fenceable } from '../../../model/lease.ts';
+import { defaultTerms } from '../../../model/lease.ts';
+import type { NoteWrites } from '../../../model/note.ts';
 import type { Text } from '../../../model/secret.ts';
 import type { StepKinds } from '../../../model/step.ts';
 import type { DoWant, WaitWant } from '../../../model/want.ts';
@@ -49,9 +49,9 @@ export const removeStep = ({ stage }: Pass, path: string, because: string): DoWa
   step: { id: `${stage}/file.remove/${path}`, kind: 'file.remove', path, lasting: true, because },
 });
 
-export const noteStep = ({ stage }: Pass, key: string, value: JsonObject, because: string): DoWant => ({
+export const noteStep = ({ stage }: Pass, notes: NoteWrites, because: string): DoWant => ({
   kind: 'do',
-  step: note(stage, { [key]: value }, because),
+  step: note(stage, notes, because),
 });
 
 export const memberStep = (pass: Pass, member: MemberFile, because: string): DoWant =>

@@ -4,8 +4,8 @@
  */
 
 import type { Facts } from '../../../model/facts.ts';
-import type { JsonObject } from '../../../model/json.ts';
 import { lastKnown } from '../../../model/reading.ts';
+import type { Published } from '../../../model/report.ts';
 import type { Want } from '../../../model/want.ts';
 import { usesOf } from '../../../tls/certificates.ts';
 import type { TlsSource } from '../../../tls/sources.ts';
@@ -18,6 +18,7 @@ import type { Input, PostgresqlOptions } from '../options.ts';
 import { placesOf } from '../places.ts';
 import type { Lines } from '../settings.ts';
 import { memberPlacesOf, replicator } from './places.ts';
+import { memberReport } from './reports.ts';
 
 type Seen = Pick<Facts, 'peers' | 'identity'>;
 
@@ -58,7 +59,7 @@ const posturesOf = (input: Input, { peers }: Seen, observed: Observed) => [
   { name: 'this host', posture: postureOf(input, observed) },
   ...peers.map(({ instance, status }) => ({
     name: status?.about?.hostname ?? instance,
-    posture: status?.services[input.service]?.['memberCertificate'],
+    posture: memberReport.anyAge(status, input.service).memberCertificate,
   })),
 ];
 
@@ -127,9 +128,12 @@ const certifiedAddress = ({ identity }: Seen, { tls }: Observed): string | undef
   return address && usesOf(tls?.onDisk?.certificate.chain ?? '', address).isNamed ? address : undefined;
 };
 
-export const publishVerification = (input: Input, facts: Seen, observed: Observed): JsonObject => {
+export const publishVerification = (input: Input, facts: Seen, observed: Observed): Published => {
   const address = isWanted(input, observed) && certifiedAddress(facts, observed);
-  return { memberCertificate: postureOf(input, observed), ...(address && { certifiedAddress: address }) };
+  return memberReport.write({
+    memberCertificate: postureOf(input, observed),
+    certifiedAddress: address || undefined,
+  });
 };
 
 /** For the check `tls`. */

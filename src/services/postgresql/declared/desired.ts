@@ -1,5 +1,5 @@
 /** The stages that change the declared databases and users. Pure. */
-import { publishedIn } from '../../../failover/role/voters.ts';
+import { serverReport } from '../../../failover/role/server-report.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { Text } from '../../../model/secret.ts';
 import type { DesiredStage, Want } from '../../../model/want.ts';
@@ -55,7 +55,7 @@ const wantsOf = (input: Input, facts: Facts, change: Change): readonly Want[] =>
 
 /** Empty unless this is the writable primary, and it can commit now. */
 export const changeStages = (input: Input, facts: Facts, catalog: Catalog): readonly DesiredStage[] => {
-  const { readOnly, durability } = publishedIn(facts.published?.[input.service]);
+  const { readOnly, durability } = serverReport.own(facts, input.service);
   if (readOnly !== false || durability?.stalled || !catalog.isWritable || !catalog.commitsFlow) return [];
   return differenceStages(input.service, facts, changesOf(input, facts, catalog), (change) =>
     wantsOf(input, facts, change),

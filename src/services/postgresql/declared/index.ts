@@ -1,13 +1,16 @@
 /** Adds `databases` and `users` to the profile of a cluster. Without these options it reads and publishes nothing more. */
+
+import { serviceReport } from '../../../cluster/reports/service.ts';
 import type { BaseFacts, Profile, ServicePorts } from '../../../engine/profile/profile.ts';
 import { isMoving } from '../../../failover/election/outage.ts';
 import type { CallContext } from '../../../model/call.ts';
-import type { JsonObject } from '../../../model/json.ts';
 import { lastKnown, type Reading } from '../../../model/reading.ts';
+import type { Published } from '../../../model/report.ts';
 import { timed } from '../../common/check-verdict.ts';
+import { declaredReport } from '../../common/declared/agreement.ts';
 import { missingKeyStages } from '../../common/declared/stages.ts';
 import { attempt, withinAfterStartup } from '../../common/observe.ts';
-import { roleNotes } from '../../common/replication/notes.ts';
+import { openingNote } from '../../common/replication/notes.ts';
 import type { Input, PostgresqlOptions } from '../options.ts';
 import { accepts, type Catalog, named } from './catalog.ts';
 import { versionsOf } from './changes.ts';
@@ -29,13 +32,13 @@ const keysOf = ({ options }: Input): string[] => [
 ];
 
 const isChanging = ({ service }: Input, base: BaseFacts): boolean =>
-  isMoving(base) || base.state.notes[roleNotes.opening(service)]?.['phase'] === 'opening';
+  isMoving(base) || openingNote(service).read(base.state).phase === 'opening';
 
 const observe = (input: Input, base: BaseFacts, ports: ServicePorts, ctx: CallContext) =>
   attempt(base.at, () => readCatalog(ports, input, withinAfterStartup(ctx, 1_500), isChanging(input, base)));
 
 /** A rotation waits for `keysPending`, and dependents for `pendingLogins`. */
-const publish = (input: Input, reading: Reading<Catalog>, facts: BaseFacts, own: JsonObject): JsonObject => {
+const publish = (input: Input, reading: Reading<Catalog>, facts: BaseFacts, own: Published): Published => {
   const [bundle, catalog] = [lastKnown(facts.secrets)?.value, lastKnown(reading)?.value];
   const isApplied = usersOf(input.options).every((user) => {
     const password = passwordOf(user, bundle);
@@ -43,11 +46,13 @@ const publish = (input: Input, reading: Reading<Catalog>, facts: BaseFacts, own:
   });
   return {
     ...own,
-    declared: versionsOf(input, facts),
+    ...declaredReport.write({ declared: versionsOf(input, facts) }),
     ...(catalog && publishLimits(usersOf(input.options), catalog)),
-    passwordKeys: keysOf(input),
-    pendingLogins: [own['pendingLogins'] ?? [], pendingLogins(input, bundle, catalog)].flat(),
-    ...(!isApplied && { keysPending: true }),
+    ...serviceReport.write({
+      passwordKeys: keysOf(input),
+      pendingLogins: [...serviceReport.decode(own).pendingLogins, ...pendingLogins(input, bundle, catalog)],
+      keysPending: !isApplied || undefined,
+    }),
   };
 };
 

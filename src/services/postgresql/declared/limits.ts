@@ -1,7 +1,10 @@
 /** Whether a server's own rules enforce `allow` and `require_tls`, and whether all members' do. Pure. */
-import { isFields } from '../../../lib/json.ts';
-import type { JsonObject } from '../../../model/json.ts';
-import type { PeerAnswer } from '../../../model/peer.ts';
+
+import * as z from 'zod';
+import type { PeerAnswer, PeerStatus } from '../../../model/peer.ts';
+import type { Published } from '../../../model/report.ts';
+import { declareReport, hasService } from '../../../model/report.ts';
+import { declaredReport } from '../../common/declared/agreement.ts';
 import { hashOf } from '../desired-files.ts';
 import { type Catalog, type HbaRule, named } from './catalog.ts';
 import type { User } from './options.ts';
@@ -60,15 +63,21 @@ export const gapOf = (user: User, { hba }: Pick<Catalog, 'hba'>): Gap | undefine
 const limitsId = ({ name, allow, require_tls = false }: User): string =>
   hashOf([name, allow?.toSorted(), require_tls]);
 
-export const publishLimits = (users: readonly User[], catalog: Pick<Catalog, 'hba'>): JsonObject => ({
-  limitsInForce: users.filter((user) => isLimited(user) && gapOf(user, catalog) === undefined).map(limitsId),
+export const limitsReport = declareReport('A PostgreSQL server with declared users', {
+  limitsInForce: z.array(z.string()).describe("an id of each user's limits that its `pg_hba.conf` enforces"),
 });
 
+export const publishLimits = (users: readonly User[], catalog: Pick<Catalog, 'hba'>): Published =>
+  limitsReport.write({
+    limitsInForce: users
+      .filter((user) => isLimited(user) && gapOf(user, catalog) === undefined)
+      .map(limitsId),
+  });
+
 /** Release 0.3.0, and a member whose server is down, tell only whether they declare the user. */
-const enforces = ({ limitsInForce, declared }: JsonObject, user: User): boolean =>
-  Array.isArray(limitsInForce)
-    ? limitsInForce.includes(limitsId(user))
-    : isFields(declared) && `user/${user.name}` in declared;
+const enforces = (status: PeerStatus | undefined, service: string, user: User): boolean =>
+  limitsReport.anyAge(status, service).limitsInForce?.includes(limitsId(user)) ??
+  `user/${user.name}` in (declaredReport.anyAge(status, service).declared ?? {});
 
 /** Why the user may not be given its login yet. Replicas get the role at once, but each has its own rules. */
 export const loginObjection = (
@@ -78,10 +87,11 @@ export const loginObjection = (
   peers: readonly PeerAnswer[],
 ): string | undefined => {
   if (!isLimited(user)) return undefined;
-  const lacking = peers.flatMap(({ instance, status }) => {
-    const published = status?.services[service];
-    return published === undefined || enforces(published, user) ? [] : [status?.about?.hostname ?? instance];
-  });
+  const lacking = peers.flatMap(({ instance, status }) =>
+    !hasService(status, service) || enforces(status, service, user)
+      ? []
+      : [status?.about?.hostname ?? instance],
+  );
   const all = [...(gapOf(user, catalog) === undefined ? [] : ['this host']), ...lacking];
   return all.length === 0 ? undefined : `its limits are not in force on ${all.join(', ')}`;
 };

@@ -4,16 +4,20 @@
  * bookie's data. Once the group is complete without that bookie, another host makes the remaining copies and removes the
  * cookie. Pure.
  */
+
 import { countedMembers } from '../../../cluster/members/digest.ts';
 import { decideOnce } from '../../../cluster/once.ts';
 import { encode } from '../../../cluster/record/entries.ts';
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { Identity } from '../../../model/membership.ts';
+import { peerStatus } from '../../../model/peer.ts';
 import { lastKnown } from '../../../model/reading.ts';
+import { hasService } from '../../../model/report.ts';
 import type { DesiredStage, Want } from '../../../model/want.ts';
 import { sideStage } from '../../common/desired-stage.ts';
 import { create, waitFor } from '../../common/desired-steps.ts';
+import { bookieReport } from '../reports.ts';
 import { copyingWants } from './desired-copying.ts';
 import { bookieOn, type Observed } from './observed.ts';
 import type { BookkeeperOptions } from './options.ts';
@@ -51,10 +55,15 @@ export const isHolding = (service: string, roles: Facts['roles'], instance: stri
   ) === true;
 
 /** The bookie on an instance, as its agent reports it; `own` for this host. */
-const bookieAt = (service: string, { identity, peers }: Facts, instance: string, own: string): unknown =>
+const bookieAt = (
+  service: string,
+  { identity, peers }: Facts,
+  instance: string,
+  own: string,
+): string | undefined =>
   instance === lastKnown(identity)?.value.instance
     ? own
-    : peers.find((p) => p.instance === instance)?.status?.services[service]?.['bookie'];
+    : bookieReport.anyAge(peerStatus({ peers }, instance), service).bookie;
 
 /**
  * Why a missing bookie's data will not come back; undefined if it may. A terminated machine never runs again. A member that
@@ -90,11 +99,10 @@ const bookiesOfOthers = (
   const counted = members.kind === 'known' ? countedMembers(members.value) : [];
   if (members.kind === 'unknown' || counted.length < members.value.desired) return undefined;
   const others = counted.filter(({ id }) => id !== self);
-  const reports = others.map(({ id }) => peers.find((p) => p.instance === id)?.status?.services);
-  if (reports.includes(undefined)) return undefined;
-  const bookies = reports.flatMap((services) => services?.[service]?.['bookie'] ?? []);
-  const running = reports.filter((services) => services?.[service] !== undefined);
-  const named = bookies.filter((id) => typeof id === 'string');
+  const statuses = others.map(({ id }) => peerStatus({ peers }, id));
+  if (statuses.includes(undefined)) return undefined;
+  const running = statuses.filter((status) => hasService(status, service));
+  const named = running.flatMap((status) => bookieReport.anyAge(status, service).bookie ?? []);
   return named.length === running.length ? named : undefined;
 };
 

@@ -2,19 +2,22 @@
  * Remembers on the host which directories were on their own volumes. A blank directory on the root disk in such a place
  * means a missing mount, and no new bookie may start there. Pure.
  */
+
 import type { Facts } from '../../../model/facts.ts';
+import { field } from '../../../model/fields.ts';
+import { declareNote } from '../../../model/note.ts';
 import type { Reading } from '../../../model/reading.ts';
 import type { DesiredStage, RefuseWant } from '../../../model/want.ts';
 import { noteStage } from '../../common/desired-stage.ts';
 import { refuse } from '../../common/desired-steps.ts';
 import type { BookieVolume } from './observed.ts';
 
-const keyOf = (service: string): string => `${service}.volumes`;
+export const volumesNote = declareNote('<service>.volumes', "A bookie's volumes", {
+  mounted: field.list('the directories that were mounts, so that a missing one is detected'),
+});
 
-const notedIn = (service: string, { state }: Pick<Facts, 'state'>): readonly unknown[] => {
-  const { mounted } = state.notes[keyOf(service)] ?? {};
-  return Array.isArray(mounted) ? mounted : [];
-};
+const notedIn = (service: string, { state }: Pick<Facts, 'state'>): readonly string[] =>
+  volumesNote(service).read(state).mounted;
 
 /** Refuses a start while a recorded mount is missing. */
 export const mountRefusal = (
@@ -46,5 +49,5 @@ export const mountStages = (
     .map(({ path }) => path);
   if (mounted.length === noted.length && mounted.every((path) => noted.includes(path))) return [];
   const because = 'the mounts are recorded so that a missing one is detected';
-  return [noteStage(service, 'volumes', { [keyOf(service)]: { mounted } }, because)];
+  return [noteStage(service, 'volumes', volumesNote(service).write({ mounted }), because)];
 };

@@ -4,6 +4,7 @@ import { leavingBecause } from '../../../cluster/lifecycle/leaving.ts';
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { Identity } from '../../../model/membership.ts';
+import { peerStatus } from '../../../model/peer.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { SampleHost } from '../../../model/sample-host.ts';
 import type { DesiredStage, FileWant, Want } from '../../../model/want.ts';
@@ -18,6 +19,7 @@ import type { Marker } from '../../common/marker.ts';
 import type { Settings } from '../../common/options.ts';
 import { baseOf } from '../java/desired-defaults.ts';
 import { stageOf } from '../java/desired-stage.ts';
+import { bookieReport } from '../reports.ts';
 import { incomplete, sampleServers, serversOf } from '../zookeeper/servers.ts';
 import { cookieRefusal, cookieRepairs } from './desired-cookie.ts';
 import { drainedBecause, drainWants, stayWants } from './desired-drain.ts';
@@ -36,10 +38,8 @@ import { isRegistered, type Registry, registryOf } from './registry.ts';
 import { usualStatsProvider } from './stats-provider.ts';
 
 /** Whether a host has bookie data. Its agent knows if the data was moved away; without its report, the role record decides. */
-const hasData = (service: string, { roles, peers }: Pick<Facts, 'roles' | 'peers'>, id: string): boolean => {
-  const report = peers.find((p) => p.instance === id)?.status?.services[service]?.['holds'];
-  return typeof report === 'boolean' ? report : isHolding(service, roles, id);
-};
+const hasData = (service: string, { roles, peers }: Pick<Facts, 'roles' | 'peers'>, id: string): boolean =>
+  bookieReport.anyAge(peerStatus({ peers }, id), service).holds ?? isHolding(service, roles, id);
 
 /**
  * Decides whether BookKeeper's metadata may be initialised. It may not if bookies hold data from other metadata.

@@ -1,7 +1,10 @@
 /** Profile `bookkeeper`: one bookie, whose identity goes with its data. */
+
+import { serviceReport } from '../../../cluster/reports/service.ts';
 import type { Profile } from '../../../engine/profile/profile.ts';
 import { known, lastKnown, unknown } from '../../../model/reading.ts';
 import { crashesOf } from '../../common/verdict-start.ts';
+import { bookieReport } from '../reports.ts';
 import { desired, render } from './desired.ts';
 import { isDrained, isOutOfService } from './desired-drain.ts';
 import { observe } from './observe.ts';
@@ -19,11 +22,15 @@ export const bookkeeperProfile: Profile<BookkeeperOptions, Observed> = {
   observe,
   desired,
   publish: (_input, observed, facts) => ({
-    bookie: bookieOn(lastKnown(observed.volumes)?.value ?? []) ?? null,
-    holds: lastKnown(observed.volumes)?.value.some(({ cookie }) => cookie !== undefined) ?? null,
-    version: lastKnown(observed.version)?.value ?? null,
+    ...bookieReport.write({
+      bookie: bookieOn(lastKnown(observed.volumes)?.value ?? []) ?? null,
+      holds: lastKnown(observed.volumes)?.value.some(({ cookie }) => cookie !== undefined) ?? null,
+    }),
+    ...serviceReport.write({
+      version: lastKnown(observed.version)?.value ?? null,
+      drained: isDrained(facts, observed) || undefined,
+    }),
     ...crashesOf(observed.unit),
-    ...(isDrained(facts, observed) && { drained: true }),
   }),
   // Every host loads the profile, and only those of Pulsar need its checks.
   check: async (input, base, ports, ctx) => (await import('./check.ts')).check(input, base, ports, ctx),

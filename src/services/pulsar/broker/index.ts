@@ -1,5 +1,6 @@
 /** Profile `broker`: one broker of a Pulsar cluster. */
 
+import { serviceReport } from '../../../cluster/reports/service.ts';
 import type { Profile } from '../../../engine/profile/profile.ts';
 import { crashesOf } from '../../common/verdict-start.ts';
 import { desired, render } from './desired.ts';
@@ -17,7 +18,7 @@ export const brokerProfile: Profile<BrokerOptions, Observed> = {
   observe,
   desired,
   publish: (_input, { version, unit }) => ({
-    version: version.kind === 'known' ? version.value : null,
+    ...serviceReport.write({ version: version.kind === 'known' ? version.value : null }),
     ...crashesOf(unit),
   }),
   // Every host loads the profile, and only those of Pulsar need its checks.

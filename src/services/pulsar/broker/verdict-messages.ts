@@ -1,6 +1,9 @@
 /** Checks that the cluster's clients can find a broker that accepts and delivers their messages. Pure. */
+
+import { serviceReport } from '../../../cluster/reports/service.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
+import { hasService, isUnobserved } from '../../../model/report.ts';
 import type { Canary } from '../../common/canary.ts';
 import { type CheckVerdict, defineCheck } from '../../common/check-verdict.ts';
 import type { Observed } from './observed.ts';
@@ -30,8 +33,10 @@ export const brokerHosts = (
   const runsHere = unit.kind === 'known' && unit.value.load === 'loaded';
   const own = { answers: version.kind === 'known' };
   const others = peers.flatMap(({ instance, address, status }) => {
-    const reported = status?.services[service];
-    return reported === undefined ? [] : [{ instance, address, answers: reported['version'] !== null }];
+    if (status === undefined || !hasService(status, service)) return [];
+    const answers =
+      isUnobserved(status, service) || serviceReport.anyAge(status, service).version !== undefined;
+    return [{ instance, address, answers }];
   });
   return [...(self !== undefined && runsHere ? [{ ...self, ...own }] : []), ...others];
 };

@@ -2,6 +2,7 @@
 
 import type { Profile } from '../../../engine/profile/profile.ts';
 import { lastKnown } from '../../../model/reading.ts';
+import { clientReport } from '../reports.ts';
 import { writtenIn } from './brokers.ts';
 import { check } from './check.ts';
 import { desired, render } from './desired.ts';
@@ -16,7 +17,7 @@ export const pulsarClientProfile: Profile<ClientOptions, Observed> = {
   render,
   observe,
   desired,
-  publish: (_input, { conf }) => ({ brokers: writtenIn(lastKnown(conf)?.value).length }),
+  publish: (_input, { conf }) => clientReport.write({ brokers: writtenIn(lastKnown(conf)?.value).length }),
   check,
   needs: { secretKeys: () => ['pulsar-client'] },
 };

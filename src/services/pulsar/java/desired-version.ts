@@ -3,14 +3,18 @@
  * services before it run it on every host. From there on it is a change of settings like any other. Pure.
  */
 
+import { serviceReport } from '../../../cluster/reports/service.ts';
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import { isFields } from '../../../lib/json.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { Archive } from '../../../model/image.ts';
 import type { JsonObject } from '../../../model/json.ts';
+import type { Published } from '../../../model/report.ts';
+import { hasService } from '../../../model/report.ts';
 import type { DesiredStage, Want } from '../../../model/want.ts';
 import { sideStage } from '../../common/desired-stage.ts';
 import { refuse, waitFor } from '../../common/wants.ts';
+import { releaseReport } from '../reports.ts';
 
 /** The upgrade order, from Pulsar's upgrade guide. */
 const order = ['zookeeper', 'bookkeeper', 'broker', 'pulsar-proxy'];
@@ -75,11 +79,11 @@ export const publishedRelease = (
   service: string,
   { wanted, written, archive }: Releases,
   { state }: Pick<Facts, 'state'>,
-): JsonObject => {
+): Published => {
   const stage = state.stages[service];
   const isTakenUp = stage?.result === 'completed' && stage.changed.length === 0;
   const runs = written?.libraries === wanted.libraries && isTakenUp;
-  return { release: runs ? (archive?.sha256 ?? 'image') : null };
+  return releaseReport.write({ release: runs ? (archive?.sha256 ?? 'image') : null });
 };
 
 /** The servers that have to change before this one. A host that does not answer may have any. */
@@ -96,13 +100,10 @@ const behind = (
   ];
   return hosts.flatMap(({ instance, services }) =>
     before.flatMap((name) => {
-      const report = services?.[name];
-      const isDone =
-        services !== undefined &&
-        (report === undefined ||
-          report['drained'] === true ||
-          report['spare'] === true ||
-          report['release'] === (archive?.sha256 ?? 'image'));
+      const status = services && { services };
+      const { drained, spare } = serviceReport.anyAge(status, name);
+      const runsWanted = releaseReport.anyAge(status, name).release === (archive?.sha256 ?? 'image');
+      const isDone = status !== undefined && (!hasService(status, name) || drained || spare || runsWanted);
       return isDone ? [] : [`${name} on ${instance}`];
     }),
   );

@@ -7,6 +7,7 @@ import { processVerdict } from '../../common/verdicts.ts';
 import { versionsVerdict } from '../../common/versions.ts';
 import { deniedBecause } from '../broker/token.ts';
 import { checkSettings } from '../java/settings.ts';
+import { proxyReport } from '../reports.ts';
 import { evaluateZookeeper } from '../zookeeper/verdict-reach.ts';
 import { askWeb, observeProxy, ownRoutes, type ProxyContext, routesThrough, tryDirectly } from './observe.ts';
 import { type Observed, openPortsOf, type Route, type Tried } from './observed.ts';
@@ -66,10 +67,10 @@ const proxiesOf = ({ input, base }: ProxyContext, observed: Observed) => {
       ? [{ host, open: openPortsOf(observed), isDown: unit.value.active !== 'active' }]
       : [];
   const others = base.peers.flatMap(({ address, status }) => {
-    const { port, tlsPort, runs } = status?.services[input.service] ?? {};
+    const { port, tlsPort, runs } = proxyReport.anyAge(status, input.service);
     const open = {
-      ...(typeof port === 'number' && { port }),
-      ...(typeof tlsPort === 'number' && { tlsPort }),
+      ...(port !== undefined && { port }),
+      ...(tlsPort !== undefined && { tlsPort }),
     };
     return Object.keys(open).length === 0 ? [] : [{ host: address, open, isDown: runs === false }];
   });

@@ -1,6 +1,9 @@
 /** Profile `pulsar-proxy`: one address for clients that cannot reach the brokers. */
+
+import { serviceReport } from '../../../cluster/reports/service.ts';
 import type { Profile } from '../../../engine/profile/profile.ts';
 import { portsOf } from '../broker/options.ts';
+import { proxyReport } from '../reports.ts';
 import { desired, render } from './desired.ts';
 import { type Observed, openPortsOf } from './observed.ts';
 import { optionsSchema, type ProxyOptions, problemsOf } from './options.ts';
@@ -17,9 +20,11 @@ export const pulsarProxyProfile: Profile<ProxyOptions, Observed> = {
     (await import('./observe.ts')).observe({ input, base, ports, ctx }),
   desired,
   publish: (_input, observed) => ({
-    version: observed.version ?? null,
-    ...openPortsOf(observed),
-    runs: observed.unit.kind === 'known' ? observed.unit.value.active === 'active' : null,
+    ...serviceReport.write({ version: observed.version ?? null }),
+    ...proxyReport.write({
+      ...openPortsOf(observed),
+      runs: observed.unit.kind === 'known' ? observed.unit.value.active === 'active' : null,
+    }),
   }),
   check: async (input, base, ports, ctx) => (await import('./check.ts')).check(input, base, ports, ctx),
   cluster: async (...given) => (await import('./check.ts')).cluster(...given),

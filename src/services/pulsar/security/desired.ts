@@ -1,7 +1,9 @@
 /** Turns the decision on a service's posture into its files, and into the stage `<service>/security`. Pure. */
+
 import { leavingBecause } from '../../../cluster/lifecycle/leaving.ts';
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import type { Facts } from '../../../model/facts.ts';
+import { isNoted } from '../../../model/note.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Text } from '../../../model/secret.ts';
 import type { DesiredStage, FileWant, Want } from '../../../model/want.ts';
@@ -13,7 +15,7 @@ import { propertiesOf, settingsOf } from './desired-settings.ts';
 import type { Given } from './given.ts';
 import { type Goal, goalOf } from './goal.ts';
 import { canSign, type Home, type Paths, pathsOf } from './material.ts';
-import { asJson, notedIn, noteKey, type Security } from './observed.ts';
+import { notedIn, postureNote, type Security } from './observed.ts';
 import { partiesOf } from './parties.ts';
 import { isPlain, type Posture, postureKey, postureText, signingKeysOf } from './posture.ts';
 
@@ -126,13 +128,13 @@ const noteStages = (
   security: Security,
   { decided, isDone, isUp }: Noting,
 ) => {
-  const [key, noted] = [noteKey(service), notedIn(state, service)];
+  const noted = notedIn(state, service);
   const { invocation, runs } = security.invocation === undefined ? noted : security;
   const up = (invocation === noted.invocation && noted.up) || (security.invocation !== undefined && isUp);
-  const note = isDone ? {} : asJson({ invocation, runs, up, decided });
-  return JSON.stringify(note) === JSON.stringify(state.notes[key] ?? {})
+  const notes = postureNote(service).write(isDone ? {} : { invocation, runs, up, decided });
+  return isNoted(state, notes)
     ? []
-    : [noteStage(service, 'posture', { [key]: note }, 'it keeps its TLS and tokens until its next start')];
+    : [noteStage(service, 'posture', notes, 'it keeps its TLS and tokens until its next start')];
 };
 
 const isOver = (posture: Posture | undefined, { at }: Facts): boolean =>

@@ -5,7 +5,7 @@ import type { JsonObject } from '../../../model/json.ts';
 import { type Certificates, clientTls, secretKeys, type Tls, type Tokens, tls, tokens } from './options.ts';
 import type { Accepts, Link, Posture } from './posture.ts';
 
-interface ServiceLinks {
+export interface ServiceLinks {
   readonly serves: readonly Link[];
   readonly calls: readonly Link[];
 }

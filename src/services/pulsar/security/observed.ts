@@ -1,9 +1,33 @@
 /** What is observed of a service's TLS and tokens, and what its agent remembers and publishes about them. Pure. */
+
+import * as z from 'zod';
 import type { Facts } from '../../../model/facts.ts';
-import type { JsonObject } from '../../../model/json.ts';
+import { field } from '../../../model/fields.ts';
+import type { NoteOf } from '../../../model/note.ts';
+import { declareNote } from '../../../model/note.ts';
+import { declareReport } from '../../../model/report.ts';
 import { type Goal, signsTokens } from './goal.ts';
 import type { Material, MaterialProblem } from './material.ts';
-import { isPlain, type Posture, plain, postureOf } from './posture.ts';
+import { isPlain, links, type Posture, plain, postureSchema } from './posture.ts';
+
+export const securityReport = declareReport("TLS and tokens of one of Pulsar's services", {
+  security: z
+    .object({
+      postures: z
+        .array(postureSchema)
+        .describe('each that it runs with or may load after a crash, the running one first'),
+      settled: field.boolean('it has come up with its present posture, so that others may rely on it'),
+      plainClients: z
+        .array(z.string())
+        .describe('who is connected to its plain ports, when those are about to close'),
+      serves: z.array(z.enum(links)).exactOptional().describe('the links on which it is a server'),
+      calls: z
+        .array(z.enum(links))
+        .exactOptional()
+        .describe('the links on which it calls services of this cluster'),
+    })
+    .describe('absent without TLS and tokens'),
+});
 
 export interface Security {
   /** The posture in the settings file; absent before there is one. */
@@ -25,29 +49,27 @@ export interface Security {
   readonly confined?: boolean | undefined;
 }
 
-export const noteKey = (service: string): string => `${service}.security`;
+export const postureNote = declareNote(
+  '<service>.security',
+  "The TLS and tokens of one of Pulsar's services",
+  {
+    invocation: field.text("systemd's id of the start that `runs` is of"),
+    runs: postureSchema.describe('the posture that this start has loaded'),
+    up: field.flag('that start has come up; until then it may still be reading its files'),
+    decided: postureSchema.describe(
+      'what was wanted last, which differs from the written one after a rollback',
+    ),
+  },
+);
 
-export interface Noted {
-  /** The start that `runs` is of. */
-  readonly invocation: unknown;
-  readonly runs: Posture | undefined;
-  /** That start has come up. Until then it may still be reading its files. */
-  readonly up: boolean;
-  /** What was wanted last. It differs from the written one after a rollback. */
-  readonly decided: Posture | undefined;
-}
+export type Noted = NoteOf<typeof postureNote>;
 
-export const notedIn = ({ notes }: Pick<Facts['state'], 'notes'>, service: string): Noted => {
-  const { invocation, runs, up, decided } = notes[noteKey(service)] ?? {};
-  return { invocation, runs: postureOf(runs), up: up === true, decided: postureOf(decided) };
-};
+export const notedIn = (state: Pick<Facts['state'], 'notes'>, service: string): Noted =>
+  postureNote(service).read(state);
 
 /** Whether a service is to have TLS or tokens, has them, or has not quite given them up. */
 export const isConcerned = (goal: Goal, written: Posture | undefined, { decided }: Noted): boolean =>
   !isPlain(goal.posture) || signsTokens(goal) || !isPlain(written ?? plain) || decided !== undefined;
-
-/** Without the fields that are undefined. */
-export const asJson = (value: object): JsonObject => JSON.parse(JSON.stringify(value));
 
 /** Whether it has come up with its present posture, so that others may rely on it. */
 const isSettled = (
@@ -71,11 +93,11 @@ export const publishedSecurity = (
   security: Security,
   facts: Pick<Facts, 'state'>,
   isServer: boolean,
-): JsonObject => {
+) => {
   const { runs, written, plainClients } = security;
   const all = written === undefined ? [] : [runs, written, notedIn(facts.state, service).decided];
   const postures = [
     ...new Map(all.flatMap((one) => (one ? [[JSON.stringify(one), one] as const] : []))).values(),
   ];
-  return asJson({ postures, settled: isSettled(service, security, facts, isServer), plainClients });
+  return { postures, settled: isSettled(service, security, facts, isServer), plainClients };
 };

@@ -1,18 +1,14 @@
 /** The Pulsar services on all hosts of the cluster, with the postures that their agents publish. Pure. */
-import * as z from 'zod';
+
+import { serviceReport } from '../../../cluster/reports/service.ts';
 import type { AgentConfig } from '../../../model/config.ts';
 import type { Facts } from '../../../model/facts.ts';
-import type { JsonObject } from '../../../model/json.ts';
+import type { ServiceReports } from '../../../model/report.ts';
+import { isUnobserved } from '../../../model/report.ts';
+import type { ServiceLinks } from './goal.ts';
 import { defaultLinks, sharedLinksOf } from './goal.ts';
-import { type Link, links, type Posture, plain, postureSchema } from './posture.ts';
-
-const reportSchema = z.object({
-  postures: z.array(postureSchema),
-  settled: z.boolean(),
-  plainClients: z.array(z.string()),
-});
-
-const linksSchema = z.object({ serves: z.array(z.enum(links)), calls: z.array(z.enum(links)) });
+import { securityReport } from './observed.ts';
+import { type Link, type Posture, plain } from './posture.ts';
 
 export interface Party {
   /** "broker on i-1". */
@@ -34,30 +30,28 @@ export interface Parties {
   readonly unsettled: readonly string[];
 }
 
+const linksIn = ({ serves, calls }: Partial<ServiceLinks> = {}): ServiceLinks | undefined =>
+  serves && calls && { serves, calls };
+
 export const partiesOf = (
   config: AgentConfig,
   { peers, published }: Pick<Facts, 'peers' | 'published'>,
 ): Parties => {
   const [known, unreported, unsettled]: [Party[], string[], string[]] = [[], [], []];
-  const addHost = (
-    host: string,
-    address: string | undefined,
-    services: { readonly [service: string]: JsonObject },
-  ) => {
-    for (const [service, reported] of Object.entries(services)) {
+  const addHost = (host: string, address: string | undefined, services: ServiceReports) => {
+    for (const service of Object.keys(services)) {
+      const { security } = securityReport.anyAge({ services }, service);
       const name = `${service} on ${host}`;
       // Another host's file may have services that this one's lacks.
       const part =
         service in config.services
           ? sharedLinksOf(config, service)
-          : (linksSchema.safeParse(reported['security']).data ?? defaultLinks(service));
-      if (part === undefined || reported['drained'] === true) continue;
-      // An agent publishes no posture for a service without TLS and tokens, and nothing at all before its first pass.
-      const isEarly = Object.keys(reported).length === 0;
-      const report = reportSchema.safeParse(
-        reported['security'] ?? { postures: [plain], settled: true, plainClients: [] },
-      ).data;
-      if (report === undefined || isEarly) unreported.push(name);
+          : (linksIn(security) ?? defaultLinks(service));
+      if (part === undefined || serviceReport.anyAge({ services }, service).drained) continue;
+      // An agent publishes no posture for a service without TLS and tokens. One that cannot be read is not taken for plain.
+      const report = security ?? { postures: [plain], settled: true, plainClients: [] };
+      if (isUnobserved({ services }, service) || securityReport.hasInvalid({ services }, service))
+        unreported.push(name);
       else if (report.postures.length > 0) {
         known.push({ name, address, ...part, postures: report.postures, plainClients: report.plainClients });
         if (!report.settled) unsettled.push(name);

@@ -57,11 +57,10 @@ export const signingKeysOf = (posture: Posture | undefined): readonly string[] =
 /** Servers ignore a key that they do not know. */
 export const postureKey = 'hostkeelSecurity';
 
-export const postureOf = (value: unknown): Posture | undefined => postureSchema.safeParse(value).data;
-
 /** Reads the posture from a settings file that the agent wrote. */
 export const postureIn = (settings: string): Posture =>
-  postureOf(parseJson(new RegExp(`^${postureKey}=(.*)$`, 'm').exec(settings)?.[1] ?? '')) ?? plain;
+  postureSchema.safeParse(parseJson(new RegExp(`^${postureKey}=(.*)$`, 'm').exec(settings)?.[1] ?? ''))
+    .data ?? plain;
 
 /** With its fields in one order, because the text is part of a fingerprint. */
 export const postureText = (posture: Posture): string => JSON.stringify(postureSchema.parse(posture));

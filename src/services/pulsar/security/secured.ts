@@ -2,6 +2,7 @@
  * Gives a profile of Pulsar TLS and tokens. The profile itself only sees further settings and files, connections that are
  * secure where they have to be, and a token in the secret. Where neither is or was in use, nothing more is loaded.
  */
+
 import type {
   BaseFacts,
   Check,
@@ -21,7 +22,7 @@ import { givenFor, secure } from './desired.ts';
 import type { Given } from './given.ts';
 import { type Goal, goalOf, secretKeysOf, sharedLinksOf } from './goal.ts';
 import { type Home, type Keyed, pathsOf } from './material.ts';
-import { isConcerned, notedIn, publishedSecurity, type Security } from './observed.ts';
+import { isConcerned, notedIn, publishedSecurity, type Security, securityReport } from './observed.ts';
 import { partiesOf } from './parties.ts';
 import { plain, postureIn } from './posture.ts';
 import { securityProblems } from './validate.ts';
@@ -173,7 +174,7 @@ export const secured = <O extends Securable, Seen extends object>(
     const security = observed.security && publishedSecurity(service, observed.security, facts, isServer);
     return {
       ...profile.publish(input, observed, facts),
-      ...(security && { security: { ...security, ...sharedLinksOf(config, service) } }),
+      ...(security && securityReport.write({ security: { ...security, ...sharedLinksOf(config, service) } })),
     };
   },
   check: checking(layout, profile.check, 'local'),

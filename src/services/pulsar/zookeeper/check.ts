@@ -1,4 +1,6 @@
 /** The ZooKeeper health checks: queries this host's server, and evaluates the answers. */
+
+import { zookeeperReport } from '../../../cluster/reports/zookeeper.ts';
 import type { BaseFacts, Check, ProfileInput } from '../../../engine/profile/profile.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { type CheckVerdict, defineCheck, timed } from '../../common/check-verdict.ts';
@@ -9,7 +11,7 @@ import { versionsVerdict } from '../../common/versions.ts';
 import { checkSettings } from '../java/settings.ts';
 import type { Conf } from './four-letter-commands.ts';
 import { inForce, inQuorum } from './in-force.ts';
-import { type Ensemble, zookeeperReportOf } from './members.ts';
+import { type Ensemble, publishServer } from './members.ts';
 import { clientHost, observe } from './observe.ts';
 import type { Observed } from './observed.ts';
 import type { ZookeeperOptions } from './options.ts';
@@ -54,7 +56,7 @@ export const evaluateCluster = (
   observed: Observed,
 ): readonly CheckVerdict[] => [
   evaluateEnsemble(inQuorum(service, base, observed), lateServers(observed)),
-  versionsVerdict(service, base, zookeeperReportOf(observed).version ?? undefined, {
+  versionsVerdict(service, base, zookeeperReport.decode(publishServer(observed)).version, {
     version: [3, 6],
     otherwise: 'there is no db.autocreate, and a server that lost its data votes as if it had them',
   }),

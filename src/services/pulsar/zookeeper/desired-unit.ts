@@ -1,18 +1,15 @@
 /** Declares the ZooKeeper unit, and when it may be restarted: followers first, the leader last. */
+
 import type { Facts } from '../../../model/facts.ts';
+import { field } from '../../../model/fields.ts';
+import { declareNote } from '../../../model/note.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { SlotEntry } from '../../../model/roles.ts';
 import type { FileWant, UnitWant, Want } from '../../../model/want.ts';
 import { runningUnit } from '../../common/desired-stage.ts';
 import { note, waitFor } from '../../common/desired-steps.ts';
 import { isStray } from './in-force.ts';
-import {
-  type Ensemble,
-  ensembleText,
-  nameOfHolder,
-  parseZookeeperReport,
-  wantedEnsemble,
-} from './members.ts';
+import { type Ensemble, ensembleText, nameOfHolder, wantedEnsemble, zookeeperReportIn } from './members.ts';
 import { isServing, type Observed } from './observed.ts';
 import { unitName } from './places.ts';
 
@@ -52,7 +49,7 @@ const syncedIn = ({ mntr, others }: Observed, { members }: Ensemble): number | u
     ...[mntr, ...Object.values(others)].map((reported) =>
       reported.kind === 'said' ? reported.value.syncedFollowers : undefined,
     ),
-    ...members.map(({ report }) => report?.synced ?? undefined),
+    ...members.map(({ report }) => report?.synced),
   ].find((synced) => synced !== undefined);
 
 /** Why the others cannot do without this server. Undefined if all are in the quorum and, as far as is known, synced. */
@@ -90,6 +87,15 @@ type Rule = Pick<UnitWant, 'restart' | 'restartBecause'>;
 
 const hourMs = 3_600_000;
 
+export const misreadNote = declareNote(
+  '<service>.misread',
+  'ZooKeeper was restarted because it ran with another list of servers',
+  {
+    wanted: field.text('the list in its settings'),
+    at: field.number('when, Unix ms'),
+  },
+);
+
 /**
  * Restarts a server that read its configuration during a change, and so runs with a different server list. At most once an
  * hour for each list: if one restart does not help, another would not either.
@@ -105,14 +111,18 @@ const again = (
   const loaded = conf.kind === 'said' ? ensembleText(conf.value.peers) : wanted;
   if (loaded === wanted) return {};
   const because = `it runs with ${loaded}, and its settings name ${wanted}`;
-  const key = `${service}.misread`;
-  const before = state.notes[key];
-  const since = before?.['wanted'] === wanted ? at.wall - Number(before['at']) : hourMs;
+  const misread = misreadNote(service);
+  const before = misread.read(state);
+  const since = before.wanted === wanted ? at.wall - Number(before.at) : hourMs;
   if (since >= 0 && since < hourMs) {
     const restartBecause = 'check the server by hand: it was already restarted for this within the last hour';
     return { again: { restart: 'held', restartBecause, because } };
   }
-  const attempt = note(service, { [key]: { wanted, at: at.wall } }, 'an attempt is noted before it is made');
+  const attempt = note(
+    service,
+    misread.write({ wanted, at: at.wall }),
+    'an attempt is noted before it is made',
+  );
   return { again: { ...rule, beforeRestart: [attempt], because } };
 };
 
@@ -142,8 +152,8 @@ export const stopped: UnitWant = {
 /** The other hosts whose servers have run with this slot too. Only the role record says who holds it now. */
 const rivalsFor = (service: string, { peers }: Pick<Facts, 'peers'>, slot: number): readonly string[] =>
   peers.flatMap(({ instance, address, status }) => {
-    const report = parseZookeeperReport(status?.services[service]);
-    return report?.slot === slot && report.follower_port !== null ? [`${instance} (${address})`] : [];
+    const report = zookeeperReportIn(status, service);
+    return report?.slot === slot && report.follower_port !== undefined ? [`${instance} (${address})`] : [];
   });
 
 /** After a reboot while the role store is unreachable: starts with the existing files, and records nothing as loaded. */

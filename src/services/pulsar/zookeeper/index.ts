@@ -1,11 +1,12 @@
 /** Profile `zookeeper`: one server of an ensemble. Its slot (server id) stays with its data. */
 
+import { serviceReport } from '../../../cluster/reports/service.ts';
 import type { Profile } from '../../../engine/profile/profile.ts';
 import { crashesOf } from '../../common/verdict-start.ts';
 import { check, cluster } from './check.ts';
 import { desired, render } from './desired.ts';
 import { mayLeave } from './desired-leaving.ts';
-import { zookeeperReportOf } from './members.ts';
+import { publishServer } from './members.ts';
 import { observe } from './observe.ts';
 import type { Observed } from './observed.ts';
 import { optionsSchema, problemsOf, type ZookeeperOptions } from './options.ts';
@@ -27,11 +28,10 @@ export const zookeeperProfile: Profile<ZookeeperOptions, Observed> = {
   observe,
   desired,
   publish: (input, observed, facts) => ({
-    ...zookeeperReportOf(observed),
+    ...publishServer(observed),
     ...crashesOf(observed.unit),
-    ...(observed.srvr.kind === 'half-open' && { late: true }),
-    ...(observed.srvr.kind === 'not-serving' && { quorum: false }),
-    ...(isSpare(input, facts, observed) && { spare: true }),
+
+    ...(isSpare(input, facts, observed) && serviceReport.write({ spare: true })),
   }),
   check,
   cluster,

@@ -1,33 +1,17 @@
 /** Builds a view of the ensemble from the role record and the reports of its members' agents. Pure. */
+
+import { zookeeperReport } from '../../../cluster/reports/zookeeper.ts';
 import { holdersOf, slotCount } from '../../../cluster/slots/claim.ts';
 import type { Facts } from '../../../model/facts.ts';
-import type { JsonObject } from '../../../model/json.ts';
+import type { PeerStatus } from '../../../model/peer.ts';
+import { peerStatus } from '../../../model/peer.ts';
 import { lastKnown } from '../../../model/reading.ts';
+import type { Published, ReportOf } from '../../../model/report.ts';
 import type { RoleRecord, SlotEntry, VotersEntry } from '../../../model/roles.ts';
 import { isServing, type Observed } from './observed.ts';
 import type { Ports } from './ports.ts';
 
-/** What an agent reports about its ZooKeeper server. */
-export interface ZookeeperReport {
-  readonly slot: number | null;
-  readonly mode: string | null;
-  /** The server says that it is in a quorum. */
-  readonly serving: boolean;
-  /** The ZooKeeper epoch of the last leader that it followed or was. */
-  readonly epoch: number | null;
-  /** The number of synced followers. Only a leader reports it. */
-  readonly synced: number | null;
-  readonly version: string | null;
-  /** The client port. */
-  readonly port: number | null;
-  /** The ports for the other servers, once it has a configuration. */
-  readonly follower_port: number | null;
-  readonly election_port: number | null;
-  /** The servers that it has loaded: "1=10.0.0.1 2=10.0.0.2". */
-  readonly ensemble: string | null;
-  /** The slots in its configuration file: "1 2". */
-  readonly written: string | null;
-}
+export type ZookeeperReport = ReportOf<typeof zookeeperReport>;
 
 /** A canonical text for a set of servers, whatever their order. `peers`: slot → address. */
 export const ensembleText = (peers: { readonly [slot: string]: string }): string =>
@@ -36,11 +20,11 @@ export const ensembleText = (peers: { readonly [slot: string]: string }): string
     .map(([slot, address]) => `${slot}=${address}`)
     .join(' ');
 
-export const zookeeperReportOf = (observed: Observed): ZookeeperReport => {
+export const publishServer = (observed: Observed): Published => {
   const { srvr, mntr, conf } = observed;
   const data = observed.data.kind === 'known' ? observed.data.value : undefined;
   const marker = data?.marker.kind === 'ok' ? data.marker.value : undefined;
-  return {
+  return zookeeperReport.write({
     slot: marker?.claimed?.slot ?? null,
     mode: srvr.kind === 'said' ? srvr.value.mode : null,
     serving: isServing(observed),
@@ -52,35 +36,24 @@ export const zookeeperReportOf = (observed: Observed): ZookeeperReport => {
     election_port: data?.ports?.election_port ?? null,
     ensemble: conf.kind === 'said' ? ensembleText(conf.value.peers) : null,
     written: data?.servers?.join(' ') ?? null,
-  };
+    late: srvr.kind === 'half-open' || undefined,
+    quorum: srvr.kind === 'not-serving' ? false : undefined,
+  });
 };
 
-const numberIn = (value: unknown): number | null => (typeof value === 'number' ? value : null);
-const textIn = (value: unknown): string | null => (typeof value === 'string' ? value : null);
-
-/** Parses another agent's report; undefined if it has none for such a server. */
-export const parseZookeeperReport = (reported: JsonObject | undefined): ZookeeperReport | undefined =>
-  typeof reported?.serving === 'boolean'
-    ? {
-        slot: numberIn(reported.slot),
-        mode: textIn(reported.mode),
-        serving: reported.serving,
-        epoch: numberIn(reported.epoch),
-        synced: numberIn(reported.synced),
-        version: textIn(reported.version),
-        port: numberIn(reported.port),
-        follower_port: numberIn(reported.follower_port),
-        election_port: numberIn(reported.election_port),
-        ensemble: textIn(reported.ensemble),
-        written: textIn(reported.written),
-      }
-    : undefined;
+/** Undefined if that agent has none for such a server. */
+export const zookeeperReportIn = (
+  status: PeerStatus | undefined,
+  service: string,
+): ZookeeperReport | undefined => {
+  const report = zookeeperReport.anyAge(status, service);
+  return report.serving === undefined ? undefined : report;
+};
 
 /** The ports that the ensemble uses or will use: from a server in the quorum, or else from one that has a configuration. */
 export const reportedPorts = (service: string, { peers }: Pick<Facts, 'peers'>): Ports | undefined => {
   const report = peers.flatMap(({ status }) => {
-    const { serving, port, follower_port, election_port } =
-      parseZookeeperReport(status?.services[service]) ?? {};
+    const { serving, port, follower_port, election_port } = zookeeperReportIn(status, service) ?? {};
     return port && follower_port && election_port
       ? [{ serving, ports: { client_port: port, follower_port, election_port } }]
       : [];
@@ -122,8 +95,8 @@ export const ensembleOf = (service: string, facts: Seen, observed: Observed): En
   const self = lastKnown(facts.identity)?.value.instance;
   const report = ({ instance }: SlotEntry): ZookeeperReport | undefined =>
     instance === self
-      ? zookeeperReportOf(observed)
-      : parseZookeeperReport(facts.peers.find((p) => p.instance === instance)?.status?.services[service]);
+      ? zookeeperReport.decode(publishServer(observed))
+      : zookeeperReportIn(peerStatus(facts, instance), service);
   const isGone = ({ instance }: SlotEntry): boolean =>
     facts.members.kind === 'known' &&
     facts.members.value.members.some((m) => m.id === instance && m.lifecycle === 'gone');
@@ -160,7 +133,7 @@ export const isSettled = (ensemble: Ensemble): boolean => {
 const isLeftBehind = ({ size, members }: Ensemble): boolean =>
   size === 1 ||
   members.some(
-    ({ report }) => report?.mode === 'leader' && report.synced !== null && report.synced < size - 1,
+    ({ report }) => report?.mode === 'leader' && report.synced !== undefined && report.synced < size - 1,
   );
 
 /** Whether the server is hung: its port accepts each command but never answers, and the others have dropped it. */

@@ -1,4 +1,5 @@
 /** Finds the ZooKeeper servers for another service: those that its option names, or this cluster's own ensemble. Pure. */
+
 import * as z from 'zod';
 import { holdersOf, slotCount } from '../../../cluster/slots/claim.ts';
 import type { AgentConfig } from '../../../model/config.ts';
@@ -7,7 +8,7 @@ import { lastKnown } from '../../../model/reading.ts';
 import type { VotersEntry } from '../../../model/roles.ts';
 import type { WaitWant } from '../../../model/want.ts';
 import { waitFor } from '../../common/desired-steps.ts';
-import { foundersOf, parseZookeeperReport } from './members.ts';
+import { foundersOf, zookeeperReportIn } from './members.ts';
 import { optionsSchema } from './options.ts';
 
 export interface Server {
@@ -85,7 +86,7 @@ export const serversOf = (
   const holders = holdersOf(record, service);
   const reports = [...holders.values()].map(({ instance, address: host }) => {
     const peer = facts.peers.find((p) => p.instance === instance);
-    return { host, port: parseZookeeperReport(peer?.status?.services[service])?.port ?? undefined };
+    return { host, port: zookeeperReportIn(peer?.status, service)?.port };
   });
   // An ensemble keeps its ports, even if the options have changed.
   const common = reports.find(({ port }) => port !== undefined)?.port ?? portOf(config);

@@ -82,8 +82,9 @@ export const evaluateFollowers = (ensemble: Ensemble | undefined): CheckVerdict 
   const [leader, second] = (ensemble?.members ?? []).filter(leading);
   if (leader === undefined || second !== undefined)
     return say('unknown', 'not told', 'only the leader counts followers, and there is no single leader');
-  const synced = leader.report?.synced ?? null;
-  if (synced === null) return say('unknown', 'not told', `${nameOfHolder(leader.holder)} reports no count`);
+  const synced = leader.report?.synced;
+  if (synced === undefined)
+    return say('unknown', 'not told', `${nameOfHolder(leader.holder)} reports no count`);
   const found = `${synced} of ${others}`;
   const because = `reported by ${nameOfHolder(leader.holder)}`;
   if (synced >= others) return say('pass', found, because);

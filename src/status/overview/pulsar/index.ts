@@ -87,16 +87,14 @@ const zookeeperTier = (
   unknownHosts: UnknownHosts,
   isUsed: boolean,
 ): Tier => {
-  const sizes = allServers.map(({ published }) =>
-    typeof published['written'] === 'string' ? published['written'].split(' ').length : 0,
-  );
+  const sizes = allServers.map(({ published }) => published.written?.split(' ').length ?? 0);
   const size = Math.max(0, ...sizes) || allServers.length;
   const reachable = allServers.filter(({ host }) => host.status !== undefined);
-  const away = reachable.filter((server) => server.published['serving'] !== true || hasExited(server));
+  const away = reachable.filter((server) => server.published.serving !== true || hasExited(server));
   const up = reachable.length - away.length;
   const starting = away.filter(({ host }) => isStarting(host)).length + unknownHosts.starting;
-  const isDenied = up === 0 && away.some(({ published }) => published['quorum'] === false);
-  const late = isDenied ? 0 : away.filter(({ published }) => published['late'] === true).length;
+  const isDenied = up === 0 && away.some(({ published }) => published.quorum === false);
+  const late = isDenied ? 0 : away.filter(({ published }) => published.late).length;
   const unreported = allServers.length - reachable.length + unknownHosts.all + away.filter(hasExited).length;
   return {
     profile: 'zookeeper',

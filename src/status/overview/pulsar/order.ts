@@ -83,12 +83,12 @@ const isRecount = ({ source }: Finding, all: readonly Finding[], { allServers }:
     ({ profile, service }) => profile === 'zookeeper' && service === source.service,
   );
   const serving = servers.filter(
-    ({ host, published }) => host.status !== undefined && published['serving'] === true,
+    ({ host, published }) => host.status !== undefined && published.serving === true,
   );
-  const leaders = serving.filter(({ published }) => published['mode'] === 'leader').length;
+  const leaders = serving.filter(({ published }) => published.mode === 'leader').length;
   const size = Math.max(
     servers.length,
-    ...servers.map(({ published }) => String(published['written']).split(' ').length),
+    ...servers.map(({ published }) => published.written?.split(' ').length ?? 1),
   );
   return leaders === 1 && (serving.length === size || (source.check.outcome === 'fail' && all.length > 1));
 };

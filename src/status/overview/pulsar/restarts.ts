@@ -82,7 +82,7 @@ export const restartsOf = (
       profile,
       published: { crashes, startedAt },
     } = server;
-    if (typeof crashes !== 'number' || typeof startedAt !== 'number' || host.status === undefined) return [];
+    if (crashes === undefined || startedAt === undefined || host.status === undefined) return [];
     const ageMs = now - startedAt;
     const because = `its ${nouns[profile]} crashed ${roughly(ageMs)} ago (${counted(crashes, 'restart')} by systemd)`;
     return [

@@ -1,6 +1,9 @@
 /** The servers of a Pulsar cluster, each as its agent reports it. Pure. */
-import type { JsonObject } from '../../../model/json.ts';
+
+import { serviceReport } from '../../../cluster/reports/service.ts';
+import { zookeeperReport } from '../../../cluster/reports/zookeeper.ts';
 import type { FailingCheck } from '../../../model/peer.ts';
+import type { ReportOf } from '../../../model/report.ts';
 import type { Host, OverviewInput } from '../input.ts';
 
 /** Each depends on those before it. */
@@ -17,7 +20,7 @@ export interface PulsarServer {
   readonly host: Host;
   readonly service: string;
   readonly profile: string;
-  readonly published: JsonObject;
+  readonly published: ReportOf<typeof serviceReport> & ReportOf<typeof zookeeperReport>;
 }
 
 export const pulsarServersOf = (
@@ -26,11 +29,11 @@ export const pulsarServersOf = (
   profile: string,
 ): readonly PulsarServer[] =>
   hosts.flatMap((host) =>
-    Object.entries(host.services).flatMap(([service, published]) =>
-      profiles[service] === profile && published['drained'] !== true && published['spare'] !== true
-        ? [{ host, service, profile, published }]
-        : [],
-    ),
+    Object.keys(host.services).flatMap((service) => {
+      const published = { ...serviceReport.anyAge(host, service), ...zookeeperReport.anyAge(host, service) };
+      const isServer = profiles[service] === profile && !published.drained && !published.spare;
+      return isServer ? [{ host, service, profile, published }] : [];
+    }),
   );
 
 /** The server's checks that do not pass; undefined until reported. An earlier release reports only that all pass. */

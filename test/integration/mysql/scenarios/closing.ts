@@ -1,6 +1,6 @@
 /** Fencing a real primary that a client's lock keeps writable, the same for every dialect. */
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { readSourceServer } from '../../../../src/backup/servers/source.ts';
+import { readSourceServer } from '../../../../src/backup/mysql/servers/source.ts';
 import { fenceServer } from '../../../../src/failover/guard/fence.ts';
 import { Prober } from '../../../../src/failover/guard/write-probe.ts';
 import { systemClock } from '../../../../src/host/clock/system.ts';

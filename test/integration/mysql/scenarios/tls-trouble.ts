@@ -1,10 +1,11 @@
 /** A lossless cluster that requires TLS gets its primary back when the secret or its certificates fail it. */
+
 import { readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { reveal } from '../../../../src/host/reveal.ts';
 import { unknown } from '../../../../src/model/reading.ts';
 import { tlsPaths } from '../../../../src/services/mysql/tls/paths.ts';
-import { loadedKey } from '../../../../src/services/mysql/tls/state.ts';
+import { loadedNote } from '../../../../src/services/mysql/tls/state.ts';
 import { issue } from '../../../../src/tls/authority.ts';
 import { secretFor } from '../../../../src/tls/keys.ts';
 import { bundle } from '../../../support/builders/mysql.ts';
@@ -22,7 +23,7 @@ const expire = (host: LabHost, at = Date.now() - dayMs): void => {
   const request = { service: 'mysql', names: [host.address], from: at - dayMs, until: at };
   const { key, chain } = issue(seed, request);
   writeFileSync(host.tls.real(tlsPaths.server), reveal([key, chain]));
-  host.state = { ...host.state, notes: { ...host.state.notes, [loadedKey('mysql')]: {} } };
+  host.state = { ...host.state, notes: { ...host.state.notes, ...loadedNote('mysql').clear() } };
 };
 
 const restart = async (host: LabHost): Promise<void> => {

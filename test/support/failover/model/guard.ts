@@ -5,9 +5,10 @@
 
 import { highestClaim } from '../../../../src/cluster/record/epochs.ts';
 import { newestVoters } from '../../../../src/cluster/voters/listed.ts';
-import { defaultTerms, leaseEnd } from '../../../../src/failover/lease/terms.ts';
+import { leaseEnd } from '../../../../src/failover/lease/terms.ts';
 import { takeoverGraceMs } from '../../../../src/failover/role/types.ts';
 import { provedByVoters } from '../../../../src/failover/role/voters.ts';
+import { defaultTerms } from '../../../../src/model/lease.ts';
 import { lastKnown } from '../../../../src/model/reading.ts';
 import { type Host, isServing, monoOf, setOpen, trueOf } from './host.ts';
 import { askForLease, lookOf } from './look.ts';

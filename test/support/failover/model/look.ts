@@ -4,6 +4,7 @@ import { digest } from '../../../../src/cluster/members/digest.ts';
 import { highestClaim } from '../../../../src/cluster/record/epochs.ts';
 import { newestVoters } from '../../../../src/cluster/voters/listed.ts';
 import { trackClaimed } from '../../../../src/failover/lease/claimed.ts';
+import { serverReport } from '../../../../src/failover/role/server-report.ts';
 import type { RoleInput } from '../../../../src/failover/role/types.ts';
 import type { MemberList } from '../../../../src/model/membership.ts';
 import type { PeerAnswer, PeerStatus } from '../../../../src/model/peer.ts';
@@ -27,7 +28,7 @@ const executedOf = (host: Host): string => [...host.server.executed].join(',');
 /** In a pass what it tells is as old as its look, unless its guard sees the server as told; at rest it is woken by news. */
 const ageOf = (world: World, host: Host): number => {
   const { turn, published } = host.agent;
-  const told = published.services['mysql']?.['readOnly'];
+  const told = serverReport.anyAge(published, 'mysql').readOnly;
   const isConfirmed = host.server.up && told === !host.server.open;
   return turn === undefined || isConfirmed ? 0 : Math.max(0, monoOf(host, world.now) - turn.input.at.mono);
 };

@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
+import { chooseService } from '../../../../src/backup/open.ts';
 import {
   parseRepositoryInfo,
   pick,
   type RepositoryCatalog,
   type Stored,
 } from '../../../../src/backup/pgbackrest/catalog.ts';
-import { chooseService } from '../../../../src/backup/pgbackrest/jobs/open.ts';
 import { verifierAmong } from '../../../../src/backup/pgbackrest/members.ts';
 import { dueNow, sparing } from '../../../../src/backup/pgbackrest/take.ts';
 import { parseHistory, routeAmong } from '../../../../src/backup/pgbackrest/timelines.ts';
-import { withPeersProofs } from '../../../../src/cluster/backup-peers.ts';
+import { backupsReport, withPeersProofs } from '../../../../src/cluster/reports/backups.ts';
 import type { BackupSettings } from '../../../../src/model/backup.ts';
 import type { Repository } from '../../../../src/model/repository.ts';
 
@@ -157,7 +157,8 @@ describe('in a cluster', () => {
 
   it("only a later verification by a peer ends this host's failure", () => {
     const own = { v: 1, since: 0, at: 5, failed: { id: 'aF', at: 5, because: 'no room' } } as const;
-    const failed = (at: number) => withPeersProofs(own, [{ provedBackup: { id: 'aF', at } }]).failed;
+    const failed = (at: number) =>
+      withPeersProofs(own, [backupsReport.decode({ provedBackup: { id: 'aF', at } })]).failed;
     expect([failed(4), failed(6)]).toEqual([own.failed, undefined]);
   });
 });

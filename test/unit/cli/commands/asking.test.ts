@@ -305,7 +305,7 @@ it('agent failovers asks the running agent for the record', async () => {
     schema: 'hostkeel/failovers/1',
     failovers: [{ uid: 'u1', epoch: 2, events: [] }],
   });
-  expect((await host.agent(['failovers'])).stdout).toContain('opened: epoch 2 may write');
+  expect((await host.agent(['failovers'])).stdout).toContain('activated: epoch 2 may write');
 });
 
 it('agent failovers is about the journal alone when the agent answers something else', async () => {

@@ -1,6 +1,6 @@
 /** Rotations among members that read the secret at different times. */
 import { expect, it } from 'vitest';
-import { backupKeysIn, findKey, newKey } from '../../../../src/backup/codec/key.ts';
+import { backupKeysIn, findKey, newKey } from '../../../../src/backup/mysql/codec/key.ts';
 import { kindOf } from '../../../../src/cli/keys/kinds.ts';
 import { type RotationRequest, rotate } from '../../../../src/cli/keys/rotation.ts';
 import { bundleOf } from '../../../../src/cli/keys/steps.ts';

@@ -1,6 +1,8 @@
 /** The time that a backlog will take, from what was applied between passes. */
+
 import { expect, it } from 'vitest';
 import { Backlogs } from '../../../../src/daemon/status/backlogs.ts';
+import { serverReport } from '../../../../src/failover/role/server-report.ts';
 import { peerStatus } from '../../../support/builders/mysql.ts';
 
 type Pass = readonly [second: number, left: number | undefined];
@@ -10,7 +12,8 @@ const paceAfter = (passes: readonly Pass[]): unknown => {
   const backlogs = new Backlogs();
   const told = passes.map(([second, transactionsLeft]) => {
     const server = transactionsLeft === undefined ? {} : { backlog: { transactionsLeft } };
-    return backlogs.measured(peerStatus('i-2', {}, server), second * 1_000).services['mysql']?.['backlog'];
+    return serverReport.anyAge(backlogs.measured(peerStatus('i-2', {}, server), second * 1_000), 'mysql')
+      .backlog;
   });
   const { transactionsLeft: _, ...pace } = told.at(-1) as { transactionsLeft: number };
   return pace;

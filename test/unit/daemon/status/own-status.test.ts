@@ -1,12 +1,17 @@
 /** What this agent tells the others: nothing that it does not know, nothing of another incarnation. */
+
 import { describe, expect, it } from 'vitest';
 import { ownStatus } from '../../../../src/daemon/status/own-status.ts';
+import { serverReport } from '../../../../src/failover/role/server-report.ts';
 import { known, unknown } from '../../../../src/model/reading.ts';
 import { agentConfig, boundService } from '../../../support/builders/daemon.ts';
 import * as by from '../../../support/builders/mysql.ts';
 import { at, facts } from '../../status/reports/sample.ts';
 
-const services = [boundService('mysql', { publish: () => ({ blank: true }) }), boundService('proxy')];
+const services = [
+  boundService('mysql', { publish: () => serverReport.write({ blank: true }) }),
+  boundService('proxy'),
+];
 const status = (over: Parameters<typeof facts>[0] = {}) => ownStatus(facts(over), agentConfig(), services);
 const remembered = (incarnation: string) => ({
   state: {
@@ -87,7 +92,7 @@ describe('the status of this host', () => {
 
   it('names the server that holds an epoch by its data, as its service publishes it', () => {
     expect(status()).not.toHaveProperty('holder');
-    const published = boundService('mysql', { publish: () => ({ server: 'uuid-1' }) });
+    const published = boundService('mysql', { publish: () => serverReport.write({ server: 'uuid-1' }) });
     const told = ownStatus(facts(), agentConfig(), [boundService('proxy'), published]);
     expect(told?.holder).toEqual({ instance: 'i-0a', server: 'uuid-1' });
   });

@@ -1,7 +1,8 @@
 /** systemd hears READY once, after a converged cycle or a reload. */
+
 import { describe, expect, it } from 'vitest';
 import { reloadPatienceMs, Supervision } from '../../../../src/daemon/systemd/notify.ts';
-import { defaultTerms } from '../../../../src/failover/lease/terms.ts';
+import { defaultTerms } from '../../../../src/model/lease.ts';
 
 const setUp = (watchdogMs: number) => {
   const sent: (readonly string[])[] = [];

@@ -1,7 +1,9 @@
 /** What each kind of step does, records, and says when it fails. */
+
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { Sql } from '../../../../src/host/sql/port.ts';
 import { Secret } from '../../../../src/model/secret.ts';
+import { openingNote, unattachedNote } from '../../../../src/services/common/replication/notes.ts';
 import { EngineHost } from '../../../support/engine/host.ts';
 import { type Bare, passOf } from '../../../support/engine/steps.ts';
 import { fakeMember } from '../../../support/fakes/cloud.ts';
@@ -148,7 +150,7 @@ describe('a step', () => {
     accept: [{ status: 409, bodyIncludes: '' }],
   };
   const root = { mode: 0o644, owner: 'root', group: 'root' };
-  const note: Bare = { kind: 'state.note', patch: {}, notes: { x: {} } };
+  const note: Bare = { kind: 'state.note', patch: {}, notes: unattachedNote('x').clear() };
 
   // The host is looked at again at once, and does not count as well before that.
   it.each<Bare>([
@@ -402,9 +404,9 @@ describe('calls', () => {
       return query.call(host.sql, endpoint, statements);
     };
     await run(
-      { kind: 'state.note', patch: {}, notes: { 'db.opened': { epoch: 3 } } },
+      { kind: 'state.note', patch: {}, notes: openingNote('db').write({ epoch: 3 }) },
       { kind: 'sql.run', target: { socket: '/run/s' }, statements: [] },
     );
-    expect(seen).toEqual({ 'db.opened': { epoch: 3 } });
+    expect(seen).toEqual({ 'db.opening': { epoch: 3 } });
   });
 });

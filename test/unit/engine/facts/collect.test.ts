@@ -1,9 +1,11 @@
 /** One round of questions: whatever fails is unknown with its last good answer, and nobody acts on an empty one. */
+
 import { describe, expect, it } from 'vitest';
 import { encode } from '../../../../src/cluster/record/entries.ts';
 import { Collector } from '../../../../src/engine/facts/collect.ts';
 import type { BoundService } from '../../../../src/engine/profile/bind.ts';
 import { freshMs } from '../../../../src/failover/role/arbiter-objections.ts';
+import { serverReport } from '../../../../src/failover/role/server-report.ts';
 import type { ArbiterView } from '../../../../src/model/arbiter.ts';
 import { lastKnown, unknown } from '../../../../src/model/reading.ts';
 import { type AgentState, emptyState } from '../../../../src/model/state.ts';
@@ -249,7 +251,7 @@ it('the view of the arbiter is available to all services', async () => {
   const view = unknown<ArbiterView>('no leader');
   const arbiter: BoundService['arbiter'] = ({ observed }) =>
     observed['arbiter'] === undefined ? undefined : view;
-  const closed = boundService('mysql', { publish: () => ({ readOnly: true }) });
+  const closed = boundService('mysql', { publish: () => serverReport.write({ readOnly: true }) });
   const seen = await base(world);
   const all = await world.collector.observe(seen, [closed, boundService('arbiter', { arbiter })], ctx);
   expect(all).toMatchObject({

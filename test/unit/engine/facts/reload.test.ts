@@ -1,7 +1,9 @@
 /** A reload of the configuration while everything outside is silent: what was read goes on to count. */
+
 import { describe, expect, it } from 'vitest';
 import { encode } from '../../../../src/cluster/record/entries.ts';
 import { Collector } from '../../../../src/engine/facts/collect.ts';
+import { serverReport } from '../../../../src/failover/role/server-report.ts';
 import type { AgentConfig } from '../../../../src/model/config.ts';
 import { emptyState } from '../../../../src/model/state.ts';
 import { agentConfig, boundService } from '../../../support/builders/daemon.ts';
@@ -45,7 +47,7 @@ describe('a reload', () => {
 
   it('resets no timer: stability, t_claim, since when a server is writable', async () => {
     const world = await silenced();
-    const service = boundService('mysql', { publish: () => ({ readOnly: false }) });
+    const service = boundService('mysql', { publish: () => serverReport.write({ readOnly: false }) });
     const before = await base(world.collector);
     await world.collector.observe(before, [service], ctx);
     world.clock.advance(5_000);

@@ -1,9 +1,11 @@
 /** Who may claim the next epoch, and what keeps one from it (the claim rule in docs/internals/protocol.md). */
+
 import { describe, expect, it } from 'vitest';
-import { defaultTerms, holderTerms } from '../../../../src/failover/lease/terms.ts';
+import { holderTerms } from '../../../../src/failover/lease/terms.ts';
 import { decideRole } from '../../../../src/failover/role/decide.ts';
 import type { LocalServer } from '../../../../src/failover/role/types.ts';
 import type { ArbiterView, SeenRecovery, SeenServer } from '../../../../src/model/arbiter.ts';
+import { defaultTerms } from '../../../../src/model/lease.ts';
 import type { PeerAnswer } from '../../../../src/model/peer.ts';
 import { known, unknown } from '../../../../src/model/reading.ts';
 import type { RoleRecord } from '../../../../src/model/roles.ts';

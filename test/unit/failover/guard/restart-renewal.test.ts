@@ -1,4 +1,5 @@
 /** The lease while its agent restarts: who renews it, for how long, and what the next agent makes of that. */
+
 import { describe, expect, it } from 'vitest';
 import {
   afterRenewal,
@@ -7,10 +8,11 @@ import {
   withoutVote,
 } from '../../../../src/failover/guard/restart-renewal.ts';
 import { type RenewalResult, renewalFromVoters } from '../../../../src/failover/lease/decide.ts';
-import { defaultTerms } from '../../../../src/failover/lease/terms.ts';
 import type { Guarded } from '../../../../src/model/lease.ts';
+import { defaultTerms } from '../../../../src/model/lease.ts';
 import { emptyState } from '../../../../src/model/state.ts';
 import * as by from '../../../support/builders/mysql.ts';
+import { runGuard } from '../../../support/failover/run-guard.ts';
 import { FakeClock } from '../../../support/fakes/clock.ts';
 import { FakeLeaseFile, guardedServer, guardIn, proved, unproved } from '../../../support/fakes/guard.ts';
 
@@ -100,7 +102,7 @@ describe('the next agent', () => {
     const renewal = (ms: number) =>
       given.file.leaveRenewal({ guarded: guardedServer(renewed), end: given.clock.now().mono + ms, pid: 1 });
     renewal(2_000);
-    await given.guard.run(AbortSignal.abort());
+    await runGuard(given.guard, AbortSignal.abort());
     given.guard.checkLease();
     return { ...given, renewal };
   };

@@ -1,12 +1,14 @@
 /** A writer whose disk stands still is found by its silence, and by nothing else. */
+
 import { describe, expect, it } from 'vitest';
 import { Prober, seenWritable, stalledMs } from '../../../../src/failover/guard/write-probe.ts';
-import { defaultTerms } from '../../../../src/failover/lease/terms.ts';
 import { systemClock } from '../../../../src/host/clock/system.ts';
 import type { Sql } from '../../../../src/host/sql/port.ts';
 import type { CallContext } from '../../../../src/model/call.ts';
 import { ProviderError } from '../../../../src/model/errors.ts';
 import type { Guarded, WriteProbe } from '../../../../src/model/lease.ts';
+import { defaultTerms } from '../../../../src/model/lease.ts';
+import { runGuard } from '../../../support/failover/run-guard.ts';
 import { FakeClock } from '../../../support/fakes/clock.ts';
 import { guardedServer, guardIn } from '../../../support/fakes/guard.ts';
 
@@ -139,7 +141,7 @@ describe('a guard whose server is stalled', () => {
         return { kind: 'proved', because: 'all voters' };
       },
     });
-    const running = guard.run(stop.signal);
+    const running = runGuard(guard, stop.signal);
     await expect.poll(() => proofs).toBeGreaterThan(3);
     expect(hanging).toBe(1);
     stop.abort();

@@ -121,7 +121,7 @@ describe('an epoch', () => {
   it('begins with the loss on each host: the UID of the recovery says when', () => {
     const recoveryUid = `${pastTen(2_050)}123456:7671e6b8`;
     expect(told({ ...second, recoveryUid })[1]).toBe(
-      '+0.0s  lost: Orchestrator sees the writer dead: recovery of i-1 (10.0.0.1)',
+      '+0.0s  primary lost: Orchestrator sees the primary dead: recovery of i-1 (10.0.0.1)',
     );
     const unreachable = { ...recovery, RECOVERY_UID: 'd0', FAILURE_TYPE: 'UnreachableMaster' };
     const [all] = groupFailovers([event(pastTen(500), 'detection', unreachable), ...hooks], [second]);
@@ -133,9 +133,9 @@ describe('an epoch', () => {
   it('shows when the fence wait began, and when clients could connect', () => {
     const lines = told(second).join('\n');
     expect(lines).toContain(
-      '\n+0.2s  acknowledged by a majority: done\n+0.2s  fence wait: nothing proves that the one before is closed',
+      '\n+0.2s  claim acknowledged by a majority\n+0.2s  fence wait: the previous primary is not known to be fenced',
     );
-    expect(lines).toContain('\n+7.5s  open: /primary is 200\n');
+    expect(lines).toContain('\n+7.5s  writable: /primary is 200\n');
     const proved = { ...second, opened: { previousClosed: 'ack', at: '2026-01-02T10:00:03.700Z' } } as const;
     expect(told(proved).join('\n')).not.toContain('fence wait');
   });

@@ -1,15 +1,16 @@
 /** The arithmetic of the lease rule over clocks, drifts, pauses and delays: an old writer is silent before the new one opens. */
+
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
-  defaultTerms,
   fenceEnd,
   formerTerms,
-  type LeaseTerms,
   lastAcknowledgement,
   leaseEnd,
   termsOf,
 } from '../../../../src/failover/lease/terms.ts';
+import type { LeaseTerms } from '../../../../src/model/lease.ts';
+import { defaultTerms } from '../../../../src/model/lease.ts';
 import { checkTerms } from '../../../support/failover/terms.ts';
 
 const ms = (max: number): fc.Arbitrary<number> => fc.double({ min: 0, max, noNaN: true });

@@ -1,15 +1,11 @@
 /** When the holder of the highest epoch opens (the opening, lease, store-outage and fast-fencing rules in docs/internals/protocol.md). */
+
 import { describe, expect, it } from 'vitest';
-import {
-  defaultTerms,
-  fenceEnd,
-  formerTerms,
-  holderTerms,
-  termsOf,
-} from '../../../../src/failover/lease/terms.ts';
+import { fenceEnd, formerTerms, holderTerms, termsOf } from '../../../../src/failover/lease/terms.ts';
 import { decideRole } from '../../../../src/failover/role/decide.ts';
 import { type LocalServer, type RoleInput, takeoverGraceMs } from '../../../../src/failover/role/types.ts';
 import type { ArbiterView, SeenRecovery } from '../../../../src/model/arbiter.ts';
+import { defaultTerms } from '../../../../src/model/lease.ts';
 import type { MemberList } from '../../../../src/model/membership.ts';
 import type { PeerAnswer } from '../../../../src/model/peer.ts';
 import { known, unknown } from '../../../../src/model/reading.ts';

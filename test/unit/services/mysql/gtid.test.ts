@@ -1,7 +1,7 @@
 /** Sets of GTIDs are compared as the servers themselves would. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { withNext } from '../../../../src/backup/servers/mysql/executed.ts';
+import { withNext } from '../../../../src/backup/mysql/servers/mysql/executed.ts';
 import {
   countSet,
   formatSet,

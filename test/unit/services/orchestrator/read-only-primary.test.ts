@@ -2,10 +2,11 @@
  * A writer that stays closed while its server lives is taken over from, once; then a person is told (the fencing rule in
  * docs/internals/protocol.md).
  */
+
 import { describe, expect, it } from 'vitest';
-import { staleAfterMs } from '../../../../src/failover/role/voters.ts';
 import type { Facts } from '../../../../src/model/facts.ts';
 import { known } from '../../../../src/model/reading.ts';
+import { staleAfterMs } from '../../../../src/model/report.ts';
 import { type EffectRecord, emptyState } from '../../../../src/model/state.ts';
 import { reachableMs, unreachableMs } from '../../../../src/services/orchestrator/desired-takeover.ts';
 import {

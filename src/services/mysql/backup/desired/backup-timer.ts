@@ -5,8 +5,9 @@ import { backupUnit } from '../../../../model/backup-status.ts';
 import type { Facts } from '../../../../model/facts.ts';
 import { lastKnown } from '../../../../model/reading.ts';
 import { docPage } from '../../../../model/remedies.ts';
-import type { DesiredStage, FileWant, UnitWant, Want } from '../../../../model/want.ts';
-import { runningUnit, sideStage } from '../../../common/desired-stage.ts';
+import type { DesiredStage, Want } from '../../../../model/want.ts';
+import { sideStage } from '../../../common/desired-stage.ts';
+import { timerRemoval, timerWants, unitPathOf } from '../../../common/desired-timer.ts';
 import type { Observed } from '../../observed.ts';
 import type { MysqlOptions } from '../../options.ts';
 import { verifyOf } from '../options.ts';
@@ -24,8 +25,6 @@ interface TimerJob {
   readonly limit: string;
   readonly timer: string;
 }
-
-const pathOf = (unit: string, end: 'service' | 'timer'): string => `/etc/systemd/system/${unit}.${end}`;
 
 const backups: TimerJob = {
   unit: backupUnit,
@@ -80,9 +79,9 @@ FixedRandomDelay=yes
 `,
 };
 
-export const timerPath = pathOf(backups.unit, 'timer');
-export const verifyTimerPath = pathOf(verifications.unit, 'timer');
-export const logTimerPath = pathOf(binaryLogs(0).unit, 'timer');
+export const timerPath = unitPathOf(`${backups.unit}.timer`);
+export const verifyTimerPath = unitPathOf(`${verifications.unit}.timer`);
+export const logTimerPath = unitPathOf(`${binaryLogs(0).unit}.timer`);
 
 const serviceText = ({
   what,
@@ -115,41 +114,6 @@ Description=look whether ${due}
 [Timer]
 ${timer}`;
 
-const file = (path: string, content: string, because: string): FileWant => ({
-  kind: 'file',
-  path,
-  mode: 0o644,
-  owner: 'root',
-  group: 'root',
-  content: [content],
-  because,
-});
-
-const filesOf = (work: TimerJob): readonly FileWant[] => {
-  const because = `${work.option} asks for it`;
-  return [
-    file(pathOf(work.unit, 'service'), serviceText(work), because),
-    file(pathOf(work.unit, 'timer'), timerText(work), because),
-  ];
-};
-
-/** Not enabled, like the server's unit: the agent starts both. */
-const timerOf = (work: TimerJob): UnitWant => {
-  const rule = { restart: 'free', restartBecause: 'restarting a timer interrupts nothing' } as const;
-  // Only the timer's file counts: each run reads its unit and the configuration again.
-  return runningUnit(`${work.unit}.timer`, filesOf(work).slice(1), rule, `${work.option} asks for it`);
-};
-
-/** The timer's file is removed last, since it marks the removal as unfinished. A run in progress may finish. */
-const removal = (work: TimerJob): readonly Want[] => {
-  const gone = { because: `${work.option} does not ask for it` };
-  return [
-    { ...timerOf(work), ...gone, running: false },
-    { kind: 'absent', path: pathOf(work.unit, 'service'), ...gone },
-    { kind: 'absent', path: pathOf(work.unit, 'timer'), ...gone },
-  ];
-};
-
 const stageOf = (name: string, service: string, wants: readonly Want[]): DesiredStage => ({
   ...sideStage({ service, name: `${service}/${name}`, timeoutMs: 60_000 }, wants),
   // The timer's first run queries the server.
@@ -166,8 +130,14 @@ export const backupStages = (
   // Until the record is read, the cluster's default is not known.
   const isUnknown = verify === undefined && every !== undefined && record === undefined;
   const stage = (name: string, work: TimerJob, isWanted: boolean, isThere: boolean | undefined) => {
-    if (isWanted) return [stageOf(name, service, [...filesOf(work), timerOf(work)])];
-    return isThere ? [stageOf(name, service, removal(work))] : [];
+    const files = {
+      name: work.unit,
+      option: work.option,
+      service: serviceText(work),
+      timer: timerText(work),
+    };
+    if (isWanted) return [stageOf(name, service, timerWants(files))];
+    return isThere ? [stageOf(name, service, timerRemoval(files))] : [];
   };
   return [
     ...stage('backups', backups, every !== undefined, hasBackupTimer),

@@ -2,18 +2,19 @@
  * Stage `<service>/log-expiry`: turns the server's own expiry of binary logs off, and purges the logs that are no longer needed. It
  * is separate from the role stage, which does not wait for it. Pure.
  */
+
 import { isDeepStrictEqual } from 'node:util';
 import type { ProfileInput } from '../../../../engine/profile/profile.ts';
 import type { Facts } from '../../../../model/facts.ts';
-import type { JsonObject } from '../../../../model/json.ts';
 import { lastKnown } from '../../../../model/reading.ts';
 import type { DesiredStage, DoWant, Want } from '../../../../model/want.ts';
 import { sideStage } from '../../../common/desired-stage.ts';
 import { names } from '../../datadir/marker.ts';
 import { command, evenFull, note, sql } from '../../desired/steps.ts';
+import { logsNote } from '../../notes.ts';
 import type { Lacking, Observed } from '../../observed.ts';
 import type { MysqlOptions } from '../../options.ts';
-import { markerOf, noteKeys } from '../../replication/desired/role-input.ts';
+import { markerOf } from '../../replication/desired/role-input.ts';
 import { neverExpire, purgeTo } from '../expiry.ts';
 import { notedLacking } from '../lacking.ts';
 import { holdOf, notedPurge } from '../log-hold.ts';
@@ -88,9 +89,9 @@ const noteWants = (
   const last = notedPurge(facts, service);
   const purged =
     purge === undefined ? last : { ...purge, at: facts.at.wall, ...(gone === undefined ? {} : { gone }) };
-  const now: JsonObject = { since: lacking, ...(purged === undefined ? {} : { purged: { ...purged } }) };
+  const now = { since: lacking, purged };
   const because = "the other members' replication progress must survive an agent restart";
-  return [note(name, 'lacking', { notes: { [noteKeys.logs(service)]: now } }, because)];
+  return [note(name, 'lacking', { notes: logsNote(service).write(now) }, because)];
 };
 
 const holdWants = (name: string, input: Input, facts: Facts, observed: Observed): readonly Want[] => {

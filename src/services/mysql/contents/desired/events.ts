@@ -4,6 +4,9 @@
  * A read-only server has its scheduler off. It is turned on once each time the server becomes writable, so a person's
  * SET GLOBAL event_scheduler on the primary holds until the server is fenced or restarts.
  */
+
+import * as z from 'zod';
+import { declareNote } from '../../../../model/note.ts';
 import type { Want } from '../../../../model/want.ts';
 import { note, waitFor } from '../../desired/steps.ts';
 import { isMeantToRun, noteStatements, statusStatements } from '../events.ts';
@@ -14,12 +17,18 @@ import { type ContentContext, isWritable, local, replicated } from './steps.ts';
 /** Why the scheduler is still to be turned on: the server was read-only, or the agent paused the scheduler. */
 type Due = 'read-only' | 'paused' | null;
 
-const schedulerNote = (service: string): string => `${service}.scheduler`;
+export const schedulerNote = declareNote(
+  '<service>.scheduler',
+  'The event scheduler is still to be turned on',
+  {
+    due: z
+      .enum(['read-only', 'paused'])
+      .describe('the server was read-only, or the agent paused the scheduler'),
+  },
+);
 
-const notedDue = ({ input, facts }: ContentContext): Due => {
-  const due = facts.state.notes[schedulerNote(input.service)]?.['due'];
-  return due === 'read-only' || due === 'paused' ? due : null;
-};
+const notedDue = ({ input, facts }: ContentContext): Due =>
+  schedulerNote(input.service).read(facts.state).due ?? null;
 
 const dueOf = (context: ContentContext): Due => (context.hasOpened ? 'read-only' : notedDue(context));
 
@@ -30,7 +39,7 @@ const noteDue = (context: ContentContext, due: Due, because: string): readonly W
         note(
           context.stage,
           'scheduler',
-          { notes: { [schedulerNote(context.input.service)]: { due } } },
+          { notes: schedulerNote(context.input.service).write({ due }) },
           because,
         ),
       ];

@@ -1,6 +1,9 @@
 /** Keeps remote accounts of a new MariaDB cluster from holding READ_ONLY ADMIN, with which they could write on a replica. Pure. */
+
 import { originOf } from '../../../../failover/lossless/origin.ts';
 import { isAtLeast } from '../../../../lib/version.ts';
+import { field } from '../../../../model/fields.ts';
+import { declareNote } from '../../../../model/note.ts';
 import { lastKnown } from '../../../../model/reading.ts';
 import type { Want } from '../../../../model/want.ts';
 import { note } from '../../desired/steps.ts';
@@ -35,15 +38,19 @@ const revokeWants = (context: ContentContext): readonly Want[] => {
   ).map((want) => (want.kind === 'do' ? { ...want, step: { ...want.step, logged: true } } : want));
 };
 
+export const revocationNote = declareNote('<service>.revocation', 'Revocations of READ_ONLY ADMIN', {
+  handled: field.number('the number of the last one whose sessions were ended here'),
+});
+
 /** A replica ends the sessions that may still have the privilege. Those on the primary end when it loses its role. */
 const sessionWants = (context: ContentContext): readonly Want[] => {
   const { stage, input, facts, present, decision, contents } = context;
-  const key = `${input.service}.revocation`;
-  const handled = Number(facts.state.notes[key]?.['handled'] ?? 0);
+  const last = revocationNote(input.service);
+  const handled = last.read(facts.state).handled ?? 0;
   const revocation = contents.privileges?.revocation ?? handled;
   if (revocation === handled) return [];
   const because = 'a session keeps READ_ONLY ADMIN after it is revoked';
-  const noted = note(stage, 'revocation', { notes: { [key]: { handled: revocation } } }, because);
+  const noted = note(stage, 'revocation', { notes: last.write({ handled: revocation }) }, because);
   if (decision === 'serve' || revocation < handled) return [noted];
   // Killing a commit that waits for a replica can answer others with OK.
   if (decision !== 'follow' || present.server.semiSyncSource) return [];

@@ -8,6 +8,7 @@
  */
 
 import type { ProfileInput } from '../../../../engine/profile/profile.ts';
+import { serverReport } from '../../../../failover/role/server-report.ts';
 import type { Facts } from '../../../../model/facts.ts';
 import { lastKnown } from '../../../../model/reading.ts';
 import { docPage } from '../../../../model/remedies.ts';
@@ -51,7 +52,7 @@ const whileRunning = (
     return waitFor('local', `whether ${dialect.unit} runs is known`, [dialect.unit], unit.because);
   const isDown = ['inactive', 'failed'].includes(unit.value.active);
   if (server.kind === 'known') {
-    const rival = peers.find(({ status }) => status?.services[service]?.['adopted'] === true);
+    const rival = peers.find(({ status }) => serverReport.anyAge(status, service).adopted);
     if (rival !== undefined)
       return waitFor(
         'barrier',

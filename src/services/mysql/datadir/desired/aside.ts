@@ -15,17 +15,26 @@ import { beganWithData, lastActivated } from '../../../../cluster/record/epochs.
 import type { ProfileInput } from '../../../../engine/profile/profile.ts';
 import { batches } from '../../../../lib/batches.ts';
 import type { Facts } from '../../../../model/facts.ts';
+import type { NoteWrites } from '../../../../model/note.ts';
 import { lastKnown } from '../../../../model/reading.ts';
 import type { RebuildOrder } from '../../../../model/rebuild.ts';
-import type { AgentState } from '../../../../model/state.ts';
 import type { Want } from '../../../../model/want.ts';
+import { unattachedNote } from '../../../common/replication/notes.ts';
 import { stopUnit } from '../../../common/wants.ts';
 import { command, note, refuse, waitFor, write } from '../../desired/steps.ts';
 import { dialects } from '../../dialect/index.ts';
+import {
+  astrayNote,
+  errantNote,
+  followingNote,
+  rebuildNote,
+  renewalNote,
+  strandedNote,
+} from '../../notes.ts';
 import type { DatadirState, Observed } from '../../observed.ts';
 import type { MysqlOptions } from '../../options.ts';
 import { wasSaved } from '../../rejoin/repair.ts';
-import { markerOf, noteKeys } from '../../replication/desired/role-input.ts';
+import { markerOf } from '../../replication/desired/role-input.ts';
 import { encodeMarker, type InitRecord, keptFolder, keptName, names } from '../marker.ts';
 import { decideRebuild } from '../rebuild.ts';
 import { hadPrimary } from './adoption.ts';
@@ -95,17 +104,15 @@ const notesOver = (
   { service }: Input,
   facts: Facts,
   { server: of, repairs }: Pick<Go, 'server' | 'repairs'>,
-): AgentState['notes'] => {
-  const { following, astray, errant, stranded, renewal, rebuild, unattached } = noteKeys;
+): NoteWrites => {
   // Somebody else may have made it replicate without the agent seeing that.
-  const doubted = wasSaved(service, facts, of) ? [] : [unattached];
-  const over = [following, astray, errant, stranded, renewal, ...doubted].map(
-    (key) => [key(service), {}] as const,
+  const doubted = wasSaved(service, facts, of) ? [] : [unattachedNote];
+  const over = [followingNote, astrayNote, errantNote, strandedNote, renewalNote, ...doubted];
+  return Object.assign(
+    {},
+    ...over.map((one) => one(service).clear()),
+    rebuildNote(service).write({ of, at: facts.at.wall, repairs: repairs || undefined }),
   );
-  return {
-    ...Object.fromEntries(over),
-    [rebuild(service)]: { of, at: facts.at.wall, ...(repairs ? { repairs } : {}) },
-  };
 };
 
 const giveUp = (input: Input, kept: string): readonly Want[] => {
@@ -230,8 +237,7 @@ export const rollbackAsideWants = (
   if (datadir.kind === 'unknown')
     return [waitFor('local', 'the data directory is read', [input.options.datadir], datadir.because)];
   const wants = allAsideWants(input, facts, observed, datadir.value, [], because);
-  if (marker === undefined || facts.state.notes[noteKeys.rebuild(input.service)]?.['of'] === marker.server)
-    return wants;
+  if (marker === undefined || rebuildNote(input.service).read(facts.state).of === marker.server) return wants;
   return [
     note(input.service, 'rebuild', { notes: notesOver(input, facts, marker) }, because),
     ...(wants ?? []),

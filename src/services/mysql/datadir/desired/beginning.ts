@@ -10,10 +10,13 @@ import type { VotersDecision } from '../../../../cluster/voters/listed.ts';
 import { decideVoters } from '../../../../cluster/voters/voters.ts';
 import type { ProfileInput } from '../../../../engine/profile/profile.ts';
 import { majorityLost, remainingVoters, whyOff } from '../../../../failover/claim/remaining-voters.ts';
+import type { ServerReport } from '../../../../failover/role/server-report.ts';
+import { serverReport } from '../../../../failover/role/server-report.ts';
 import type { Facts } from '../../../../model/facts.ts';
-import type { JsonObject } from '../../../../model/json.ts';
+import { peerStatus } from '../../../../model/peer.ts';
 import { lastKnown } from '../../../../model/reading.ts';
 import { docPage } from '../../../../model/remedies.ts';
+import type { Published } from '../../../../model/report.ts';
 import type { Voter } from '../../../../model/roles.ts';
 import { sourceBegin } from '../../../../model/source.ts';
 import type { Want } from '../../../../model/want.ts';
@@ -51,15 +54,19 @@ export const publishBeginning = (
   input: Pick<Input, 'options' | 'service'>,
   observed: Observed,
   facts: Facts,
-): JsonObject => {
+): Published => {
   if (!awaitsData(input, facts, observed)) return {};
   const init = lastKnown(observed.datadir)?.value.init;
   const isRestoring = init?.kind === 'ok' && init.value.restored !== undefined;
   const progress = isRestoring && observed.copy?.kind === 'known' ? observed.copy.value.progress : undefined;
-  if (progress !== undefined) return { awaitsData: true, restoring: describeCopy(progress) };
+  if (progress !== undefined)
+    return serverReport.write({ awaitsData: true, restoring: describeCopy(progress) });
   // Between two attempts.
   const { count, because } = failuresOf(facts, input.service);
-  return { awaitsData: true, ...(count === 0 ? {} : { restoring: `${because}; it is tried again` }) };
+  return serverReport.write({
+    awaitsData: true,
+    restoring: count === 0 ? undefined : `${because}; it is tried again`,
+  });
 };
 
 const withoutList = (
@@ -75,13 +82,13 @@ const withoutList = (
   );
 };
 
-const restoresHere = (which: string, others: readonly Voter[], statusOf: (voter: Voter) => JsonObject) => {
+const restoresHere = (which: string, others: readonly Voter[], reportOf: (voter: Voter) => ServerReport) => {
   const [option, reason] =
     which === sourceBegin ? ['source', 'source is set'] : ['backup.begin', `backup.begin is ${which}`];
   // A voter that has not answered may have data, or be about to create an empty server.
   const unanswered = others.filter((voter) => {
-    const { awaitsData: awaits, server } = statusOf(voter);
-    return awaits !== true && typeof server !== 'string';
+    const { awaitsData: awaits, server } = reportOf(voter);
+    return !awaits && server === undefined;
   });
   if (unanswered.length > 0)
     return waitBecause(
@@ -89,13 +96,13 @@ const restoresHere = (which: string, others: readonly Voter[], statusOf: (voter:
       unanswered.map(nameOfVoter),
       'whether they have data is not known',
     );
-  const served = others.filter((voter) => typeof statusOf(voter)['server'] === 'string');
+  const served = others.filter((voter) => reportOf(voter).server !== undefined);
   if (served.length === 0) {
     const because = `no server of this cluster has data, and ${reason}`;
     return { kind: 'restore', which, because } as const;
   }
   const names = served.map(nameOfVoter);
-  if (served.some((voter) => statusOf(voter)['blank'] !== true))
+  if (served.some((voter) => reportOf(voter).blank !== true))
     return waitBecause('the cluster has a primary', names, 'there is a server with data already');
   return waiting(
     refuse(
@@ -124,19 +131,18 @@ export const beginningOf = (input: Input, facts: Facts, observed: Observed): Beg
   if (off !== undefined)
     return waitBecause('all voters have answered', [nameOfVoter(off)], whyOff(facts, off) ?? '');
   const first = present.toSorted((a, b) => (a.instance < b.instance ? -1 : 1))[0];
-  const statusOf = ({ instance }: Voter): JsonObject =>
-    facts.peers.find((peer) => peer.instance === instance)?.status?.services[service] ?? {};
+  const reportOf = ({ instance }: Voter) => serverReport.anyAge(peerStatus(facts, instance), service);
   if (first === undefined || first.instance === self)
     return restoresHere(
       which,
       present.filter(({ instance }) => instance !== self),
-      statusOf,
+      reportOf,
     );
-  const { restoring } = statusOf(first);
+  const { restoring } = reportOf(first);
   const [what, how] =
     which === sourceBegin
       ? ["its source's data", 'copies the source']
       : ['its backup', 'restores the backup'];
-  const because = typeof restoring === 'string' ? restoring : `that host ${how} first`;
+  const because = restoring ?? `that host ${how} first`;
   return waitBecause(`the cluster begins with ${what}, and has a primary`, [nameOfVoter(first)], because);
 };

@@ -8,19 +8,19 @@ import { showDuration, showSize } from '../../../../lib/quantity.ts';
 import { describeBegin } from '../../../../model/backup.ts';
 import type { CopyProgress } from '../../../../model/copy.ts';
 import type { Facts } from '../../../../model/facts.ts';
-import type { JsonObject } from '../../../../model/json.ts';
 import { sourceBegin } from '../../../../model/source.ts';
 import type { Want } from '../../../../model/want.ts';
 import { stopUnit } from '../../../common/wants.ts';
 import { backoffLeft, type Failures } from '../../desired/backoff.ts';
 import { command, note, waitFor } from '../../desired/steps.ts';
+import { joinedNote } from '../../notes.ts';
 import type { CopyState } from '../../observed.ts';
-import { noteKeys } from '../../replication/desired/role-input.ts';
 import { copyPackageWant, recipientCommand, recipientUnit } from '../copies.ts';
 import { type InitRecord, isFetched, names } from '../marker.ts';
 import { evaluateJoining, noteRefusal, refusedBackup } from './joining.ts';
+import type { CopyAttempts } from './scratch.ts';
 import {
-  copyNoteKey,
+  copyNote,
   copyNoteOf,
   type DatadirInput,
   identityOf,
@@ -34,14 +34,12 @@ import type { Seed } from './seed.ts';
 
 /** The failed copies for the current data directory. */
 export const failuresOf = (facts: Facts, service: string): Failures => {
-  const { count, at, because } = copyNoteOf(facts, service);
-  return typeof count === 'number' && typeof at === 'number'
-    ? { count, at, because: String(because) }
-    : { count: 0, at: 0, because: '' };
+  const { count, at, because = '' } = copyNoteOf(facts, service);
+  return count !== undefined && at !== undefined ? { count, at, because } : { count: 0, at: 0, because: '' };
 };
 
-const noteCopies = ({ stage }: DatadirInput, noted: JsonObject, because: string): Want =>
-  note(stage, 'copy', { notes: { [copyNoteKey(stage)]: noted } }, because);
+const noteCopies = ({ stage }: DatadirInput, noted: CopyAttempts, because: string): Want =>
+  note(stage, 'copy', { notes: copyNote(stage).write(noted) }, because);
 
 /** A suffix for messages about a copy: why no backup is used instead. */
 const insteadOf = ({ facts, stage }: DatadirInput): string => {
@@ -70,14 +68,14 @@ const isOfSource = ({ beginning }: DatadirInput): boolean =>
 
 /** Notes that this server has just joined. The note is cleared once it has caught up. */
 const noteJoined = (input: DatadirInput, because: string): Want => {
-  const notes = { [noteKeys.joined(input.stage)]: { server: identityOf(input) } };
+  const notes = joinedNote(input.stage).write({ server: identityOf(input) });
   return note(input.stage, 'joined', { notes }, because);
 };
 
 /** The next steps after a copy has succeeded. */
 const afterCopy = (input: DatadirInput, next: Omit<InitRecord, 'v' | 'server'>, because: string) => [
   writeInit(input, { v: 1, server: identityOf(input), ...next }, because),
-  ...(Object.keys(copyNoteOf(input.facts, input.stage)).length === 0 ? [] : [noteCopies(input, {}, because)]),
+  ...(copyNote(input.stage).isEmpty(input.facts.state) ? [] : [noteCopies(input, {}, because)]),
   readBack('the copy is found'),
 ];
 

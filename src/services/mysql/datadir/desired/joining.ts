@@ -3,20 +3,23 @@
  * give a copy. Each pass checks that again during the fetch, and once more before the backup is used, because the primary may
  * have changed. If the backup is rejected, the reason is noted and the member gets a copy instead. Pure.
  */
+
 import { highestClaim } from '../../../../cluster/record/epochs.ts';
 import type { ProfileInput } from '../../../../engine/profile/profile.ts';
 import { showMoment } from '../../../../lib/moment.ts';
 import { showDuration, showSize } from '../../../../lib/quantity.ts';
 import type { CopyProgress, JoiningBackup } from '../../../../model/copy.ts';
 import type { Facts } from '../../../../model/facts.ts';
-import type { JsonObject } from '../../../../model/json.ts';
+import { peerStatus } from '../../../../model/peer.ts';
 import { lastKnown } from '../../../../model/reading.ts';
 import { backoffLeft } from '../../desired/backoff.ts';
 import type { Dialect } from '../../dialect/dialect.ts';
 import { parseBinlogState, unnamedIn } from '../../gtid/mariadb-state.ts';
+import { rebuildNote } from '../../notes.ts';
 import type { CopyState, LogReach, Observed } from '../../observed.ts';
 import type { MysqlOptions } from '../../options.ts';
-import { noteKeys } from '../../replication/desired/role-input.ts';
+import { donorReportOf } from '../report.ts';
+import type { CopyAttempts } from './scratch.ts';
 import { copyNoteOf, type DatadirInput } from './scratch.ts';
 import { longLogs, type Seed } from './seed.ts';
 
@@ -30,20 +33,18 @@ const marginMs = 86_400_000;
 const oldestMs = 1.5 * 86_400_000;
 
 /** Why a backup was rejected for the current data directory; undefined while none was. */
-export const refusedBackup = (facts: Facts, service: string): string | undefined => {
-  const { without } = copyNoteOf(facts, service);
-  return typeof without === 'string' ? without : undefined;
-};
+export const refusedBackup = (facts: Facts, service: string): string | undefined =>
+  copyNoteOf(facts, service).without;
 
 const attemptsOf = (facts: Facts, service: string): { readonly count: number; readonly at: number } => {
-  const { tries, tried } = copyNoteOf(facts, service);
-  return { count: typeof tries === 'number' ? tries : 0, at: typeof tried === 'number' ? tried : 0 };
+  const { tries = 0, tried = 0 } = copyNoteOf(facts, service);
+  return { count: tries, at: tried };
 };
 
 export const noteRefusal = (
   { facts, stage }: Pick<DatadirInput, 'facts' | 'stage'>,
   because: string,
-): JsonObject => {
+): CopyAttempts => {
   const tries = attemptsOf(facts, stage).count + 1;
   return { ...copyNoteOf(facts, stage), without: because, tries, tried: facts.at.wall };
 };
@@ -60,7 +61,7 @@ export const orBackup = (
   seed: Seed,
 ): Seed => {
   const logs = source?.kind === 'known' ? source.value : 'whole';
-  const isRebuilt = typeof facts.state.notes[noteKeys.rebuild(service)]?.['of'] === 'string';
+  const isRebuilt = rebuildNote(service).read(facts.state).of !== undefined;
   if ((logs === 'whole' && !hasNewerSeries) || isRebuilt || options.backup === undefined) return seed;
   const isRefused = refusedBackup(facts, service) !== undefined;
   if (isRefused && (seed.kind !== 'wait' || backoffLeft(attemptsOf(facts, service), facts) > 0)) return seed;
@@ -116,14 +117,13 @@ const unwatched = (
 ): JoiningVerdict | undefined => {
   const record = lastKnown(facts.roles)?.value;
   const primary = record && highestClaim(record)?.holder.instance;
-  const reported = facts.peers.find(({ instance }) => instance === primary)?.status?.services[stage];
-  if (typeof reported?.['executed'] !== 'string')
+  const { executed, watchedSince: since } = donorReportOf(peerStatus(facts, primary), stage);
+  if (executed === undefined)
     return {
       kind: 'wait',
       because: `the agent of ${primary ?? 'the primary'} reports no status for its server`,
     };
-  const { watchedSince: since } = reported;
-  if (typeof since !== 'number')
+  if (since === undefined)
     return {
       kind: 'drop',
       because: `the agent of ${primary} is an older version, and does not report since when it has watched its server`,

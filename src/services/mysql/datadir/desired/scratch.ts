@@ -1,7 +1,10 @@
 /** Types and steps shared by all ways of filling an empty data directory. Pure. */
+
 import { sha256 } from '../../../../lib/sha256.ts';
 import type { Facts } from '../../../../model/facts.ts';
-import type { JsonObject } from '../../../../model/json.ts';
+import { field } from '../../../../model/fields.ts';
+import type { NoteOf } from '../../../../model/note.ts';
+import { declareNote } from '../../../../model/note.ts';
 import { lastKnown, type Reading } from '../../../../model/reading.ts';
 import type { Want } from '../../../../model/want.ts';
 import { command, waitFor, write } from '../../desired/steps.ts';
@@ -32,11 +35,18 @@ export interface DatadirInput {
   readonly place: CopyPlace;
 }
 
-/** The key of the note about copies for the current data directory. The note is {} when none has failed. */
-export const copyNoteKey = (service: string): string => `${service}.copy`;
+export const copyNote = declareNote('<service>.copy', 'Failed attempts to fill the present data directory', {
+  count: field.number('how many copies have failed'),
+  at: field.number('when the last one did, Unix ms'),
+  because: field.text('why'),
+  without: field.text('why the last backup was rejected'),
+  tries: field.number('how many backups were rejected'),
+  tried: field.number('when the last one was, Unix ms'),
+});
 
-export const copyNoteOf = ({ state }: Facts, service: string): JsonObject =>
-  state.notes[copyNoteKey(service)] ?? {};
+export type CopyAttempts = Partial<NoteOf<typeof copyNote>>;
+
+export const copyNoteOf = ({ state }: Facts, service: string): CopyAttempts => copyNote(service).read(state);
 
 /** A unique id for a new data directory. It is a hash of facts, because pure code has no random numbers. */
 export const newUuid = (facts: Facts): string => {

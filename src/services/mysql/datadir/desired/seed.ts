@@ -4,22 +4,22 @@
  */
 
 import { highestClaim } from '../../../../cluster/record/epochs.ts';
-import { durabilityIn } from '../../../../failover/lossless/report.ts';
 import { orderInForce } from '../../../../failover/upgrade/order.ts';
 import type { Facts } from '../../../../model/facts.ts';
-import type { JsonObject } from '../../../../model/json.ts';
 import { lastKnown, type Reading } from '../../../../model/reading.ts';
 import type { UpgradeOrder } from '../../../../model/upgrade.ts';
 import { maxLagSeconds } from '../../../../model/verdict.ts';
 import type { DialectName, Observed, PrimaryLogs } from '../../observed.ts';
 import { standInOf } from '../../rejoin/stand-in.ts';
 import { ofOneVersion } from '../../upgrade/donors.ts';
+import type { DonorReport } from '../report.ts';
+import { donorReportOf } from '../report.ts';
 
 export interface SeedPeer {
   readonly instance: string;
   readonly address: string;
   /** What the peer's agent publishes about its server; undefined while it is unreachable. Earlier versions publish less. */
-  readonly report?: JsonObject;
+  readonly report?: DonorReport;
 }
 
 export type Seed =
@@ -56,14 +56,12 @@ const wait = (until: string, whom: readonly string[], because: string): Seed => 
 });
 
 const lagOf = ({ report }: SeedPeer): number | undefined =>
-  typeof report?.['replicatesFrom'] === 'string' && typeof report['lagSeconds'] === 'number'
-    ? report['lagSeconds']
-    : undefined;
+  report?.replicatesFrom === undefined ? undefined : report.lagSeconds;
 
 /** Why no server gives a copy, quoting the peers' own reasons if they have any. */
 const whyNoDonor = ({ peers, dialect }: SeedInput): string => {
   const refusals = peers.flatMap(({ instance, report }) =>
-    typeof report?.['noCopies'] === 'string' ? [`${instance}: ${report['noCopies']}`] : [],
+    report?.noCopies === undefined ? [] : [`${instance}: ${report.noCopies}`],
   );
   if (refusals.length > 0) return `no server can provide a copy (${refusals.join('; ')})`;
   const means = dialect === 'mariadb' ? 'the package mariadb-backup' : 'an agent that can clone MySQL';
@@ -75,13 +73,13 @@ const chooseDonor = (input: SeedInput & { readonly writer: string }): Seed => {
   const { peers, writer, failures } = input;
   const because = `the binary logs of ${writer} no longer reach back to the first transaction`;
   const donors = ofOneVersion(input.upgrade, peers, writer, failures).filter(
-    ({ report }) => report?.['givesCopies'] === true && report['delaySeconds'] === undefined,
+    ({ report }) => report?.givesCopies === true && report.delaySeconds === undefined,
   );
   const replicas = donors.filter((peer) => peer.instance !== writer && lagOf(peer) !== undefined);
   const close = replicas.filter((peer) => (lagOf(peer) ?? 0) <= maxLagSeconds);
   const own = donors.filter(({ instance }) => instance === writer);
   const from = close.length > 0 ? close[failures % close.length] : replicas.length === 0 ? own[0] : undefined;
-  if (from?.instance === writer && durabilityIn(from.report)?.stalled === true)
+  if (from?.instance === writer && from.report?.durability?.stalled === true)
     return wait(
       'a replica acknowledges, or durability is async',
       [writer],
@@ -140,8 +138,7 @@ export const seedFrom = (
     dialect,
     peers: facts.peers.map(({ instance, address, status }) => {
       const isSameCluster = status?.cluster === cluster && status.incarnation === incarnation;
-      const report = isSameCluster ? status.services[service] : undefined;
-      return report === undefined ? { instance, address } : { instance, address, report };
+      return { instance, address, ...(isSameCluster && { report: donorReportOf(status, service) }) };
     }),
     failures,
     upgrade: orderInForce(facts, service),

@@ -5,10 +5,14 @@ import { isCurrent } from '../../../../failover/lossless/testimony.ts';
 import { isGone } from '../../../../failover/role/voters.ts';
 import { lastKnown } from '../../../../model/reading.ts';
 import type { Want } from '../../../../model/want.ts';
-import { inIncarnation, isUnattached } from '../../../common/replication/notes.ts';
+import {
+  inIncarnation,
+  isUnattached,
+  unattachedNote,
+  witnessNote,
+} from '../../../common/replication/notes.ts';
 import { evenPaused, note, sql, waitFor } from '../../desired/steps.ts';
 import { acknowledge, reconnect } from '../../dialect/semi-sync.ts';
-import { noteKeys } from '../../notes.ts';
 import type { Observed } from '../../observed.ts';
 import { notesOf, wantedOf } from '../durability.ts';
 import type { ReplicaContext, RoleContext } from './context.ts';
@@ -56,7 +60,7 @@ export const acknowledgeWants = (follow: ReplicaContext): readonly Want[] => {
 
 /** Ends the abstention of a former primary. It comes before replication is set up, and as soon as somebody else has done that. */
 export const attachWants = ({ stage, input, facts }: RoleContext): readonly Want[] => {
-  const notes = { [noteKeys.unattached(input.service)]: {} };
+  const notes = unattachedNote(input.service).clear();
   return isUnattached(facts, input.service)
     ? [evenPaused(note(stage, 'attached', { notes }, 'it may acknowledge commits from now on'))]
     : [];
@@ -73,17 +77,17 @@ export const witnessWants = (
   if (!isLossless(follow) || voters === undefined || marks === undefined) return [];
   const { epoch } = decision;
   const { witness } = notesOf(facts, input.service);
-  const key = noteKeys.witness(input.service);
+  const noted = witnessNote(input.service);
   // MySQL's mark would return with the source, although the relay log is gone.
   if (!isHere)
     return witness === undefined
       ? []
-      : [evenPaused(note(stage, 'no-witness', { notes: { [key]: {} } }, 'it was repointed'))];
+      : [evenPaused(note(stage, 'no-witness', { notes: noted.clear() }, 'it was repointed'))];
   const kept =
     isCurrent(witness, epoch, marks) && witness.marks.join() !== marks.join() ? witness : undefined;
   const next = primaryHas?.kind === 'known' ? { epoch, voters, needs: primaryHas.value } : kept;
   if (next === undefined) return [];
-  const notes = { [key]: inIncarnation(facts, { ...next, marks }) };
+  const notes = noted.write(inIncarnation(facts, { ...next, marks }));
   return [
     evenPaused(note(stage, 'witness', { notes }, 'its relay log holds all that it acknowledges from now on')),
   ];
@@ -109,7 +113,9 @@ export const stillWitness = ({
     !replication.relayDamaged;
   if (!isApplied || semiSync?.marksAfterSetUp === undefined) return undefined;
   if (!isCurrent(witness, decision.epoch, semiSync.relayMarks)) return undefined;
-  const notes = { [noteKeys.witness(input.service)]: { ...witness, marks: semiSync.marksAfterSetUp } };
+  const notes = witnessNote(input.service).write(
+    inIncarnation(facts, { ...witness, marks: semiSync.marksAfterSetUp }),
+  );
   return evenPaused(note(stage, 'still-witness', { notes }, 'it had applied all that it acknowledged'));
 };
 

@@ -7,13 +7,13 @@ import { highestClaim } from '../../../../cluster/record/epochs.ts';
 import { decideRole } from '../../../../failover/role/decide.ts';
 import { executedWhileWritable, peerOf } from '../../../../failover/role/voters.ts';
 import type { Facts } from '../../../../model/facts.ts';
-import type { JsonObject } from '../../../../model/json.ts';
 import { lastKnown } from '../../../../model/reading.ts';
 import type { DesiredStage, Want } from '../../../../model/want.ts';
 import { sideStage } from '../../../common/desired-stage.ts';
 import { isUnattached } from '../../../common/replication/notes.ts';
 import { note, refuse, waitFor } from '../../desired/steps.ts';
 import { showErrant } from '../../gtid/select.ts';
+import { errantNote } from '../../notes.ts';
 import type { Observed } from '../../observed.ts';
 import { findingStages } from '../../rejoin/finding.ts';
 import { standInOf } from '../../rejoin/stand-in.ts';
@@ -22,7 +22,6 @@ import { untilOvertaken } from '../../source/desired-role.ts';
 import { type Errant, errantBeside, remedyOf } from '../errant.ts';
 import type { ReplicaContext } from './context.ts';
 import { roleContextOf } from './context.ts';
-import { noteKeys } from './role-input.ts';
 
 /** The errant GTIDs when they were first seen, and the time of that in Unix ms. */
 interface Seen {
@@ -31,17 +30,15 @@ interface Seen {
 }
 
 const seenOf = ({ input, facts }: ReplicaContext): Seen | undefined => {
-  const { gtids, since }: JsonObject = facts.state.notes[noteKeys.errant(input.service)] ?? {};
-  return Array.isArray(gtids) && gtids.length > 0 && typeof since === 'number'
-    ? { gtids: gtids.map(String), since }
-    : undefined;
+  const { gtids, since } = errantNote(input.service).read(facts.state);
+  return gtids.length > 0 && since !== undefined ? { gtids, since } : undefined;
 };
 
 const noteSeen = ({ stage, input }: ReplicaContext, { gtids, since }: Seen): Want =>
   note(
     stage,
     'errant',
-    { notes: { [noteKeys.errant(input.service)]: { gtids: [...gtids], since } } },
+    { notes: errantNote(input.service).write({ gtids, since }) },
     'records when the errant transactions were first seen',
   );
 

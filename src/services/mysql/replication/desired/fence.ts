@@ -1,7 +1,7 @@
 /** The wants that fence this host's server in a pass (the fencing rule in docs/internals/protocol.md). Pure. */
 
-import { defaultTerms } from '../../../../failover/lease/terms.ts';
 import type { Fenceable } from '../../../../model/lease.ts';
+import { defaultTerms } from '../../../../model/lease.ts';
 import type { Want } from '../../../../model/want.ts';
 import { ownUsers } from '../../accounts/wanted.ts';
 import { disconnecting } from '../../dialect/fencing.ts';

@@ -9,7 +9,7 @@ import type { ProfileInput } from '../../../../engine/profile/profile.ts';
 import { holdLines } from '../../../../failover/lossless/hold.ts';
 import { voterReportsOf } from '../../../../failover/lossless/voter-reports.ts';
 import { unsettled } from '../../../../failover/role/evidence.ts';
-import { publishedIn } from '../../../../failover/role/voters.ts';
+import { serverReport } from '../../../../failover/role/server-report.ts';
 import type { Facts } from '../../../../model/facts.ts';
 import { holdPath } from '../../../../model/places.ts';
 import { lastKnown } from '../../../../model/reading.ts';
@@ -28,7 +28,7 @@ const contentOf = (service: string, facts: Facts, observed: Observed): string | 
   const at = (instance: string) => (instance === self.instance ? self.address : addressOf(facts, instance));
   const [address, former] = [at(opened.holder.instance), replacedByElection(record)];
   if (address === undefined) return undefined;
-  const own = { ...publishedIn(facts.published?.[service]), voter: self };
+  const own = { ...serverReport.own(facts, service), voter: self };
   const standings = voterReportsOf({ peers: facts.peers, service }, own, record, opened);
   // Every host names the recoveries: a hook may still wait on a host that no longer leads raft.
   const view = facts.arbiter?.kind === 'known' ? facts.arbiter.value : undefined;

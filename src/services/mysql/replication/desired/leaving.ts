@@ -4,10 +4,10 @@ import { highestClaim } from '../../../../cluster/record/epochs.ts';
 import { lastKnown } from '../../../../model/reading.ts';
 import type { Want } from '../../../../model/want.ts';
 import type { Decided } from '../../../common/replication/driver.ts';
-import { inIncarnation } from '../../../common/replication/notes.ts';
+import { inIncarnation, openingNote, resigningNote } from '../../../common/replication/notes.ts';
 import { evenPaused, note, refuse, sql, waitFor } from '../../desired/steps.ts';
 import { stopReceiver } from '../../dialect/semi-sync.ts';
-import { noteKeys } from '../../notes.ts';
+import { drainNote, fencedNote } from '../../notes.ts';
 import { sourceTls } from '../../tls/replication.ts';
 import { fencedWith, notesOf } from '../durability.ts';
 import { attachWants } from './acknowledging.ts';
@@ -27,8 +27,8 @@ import { stopWaitingWants } from './waiting.ts';
 export const resignWants = (context: RoleContext, { order, because }: Decided<'resign'>): readonly Want[] => {
   const { stage, input, dialect, present } = context;
   const notes = {
-    [noteKeys.resigning(input.service)]: { id: order.id },
-    [noteKeys.opening(input.service)]: { epoch: order.epoch, start: present.start, phase: 'closed' },
+    ...resigningNote(input.service).write({ id: order.id }),
+    ...openingNote(input.service).write({ epoch: order.epoch, start: present.start, phase: 'closed' }),
   };
   const statements = (dialect.closing[0] ?? []).map((statement) => [statement]);
   return [
@@ -43,7 +43,7 @@ export const disconnectWants = (
   context: RoleContext,
   { epoch, because }: Decided<'disconnect'>,
 ): readonly Want[] => {
-  const notes = { [noteKeys.fenced(context.input.service)]: inIncarnation(context.facts, { epoch }) };
+  const notes = fencedNote(context.input.service).write(inIncarnation(context.facts, { epoch }));
   const record = lastKnown(context.facts.roles)?.value;
   const top = record && highestClaim(record);
   // Until another server has claimed, Orchestrator may undo its takeover and make this one writable again.
@@ -58,9 +58,9 @@ export const disconnectWants = (
 export const fencedWants = ({ stage, input, facts, present }: RoleContext): readonly Want[] => {
   const epoch = present.role.durability?.report.fenced;
   if (epoch === undefined || fencedWith(facts, input.service) !== undefined) return [];
-  const notes = {
-    [noteKeys.fenced(input.service)]: inIncarnation(facts, { epoch, gtids: present.server.executed }),
-  };
+  const notes = fencedNote(input.service).write(
+    inIncarnation(facts, { epoch, gtids: present.server.executed }),
+  );
   return [evenPaused(note(stage, 'fenced-with', { notes }, 'the successor must have all of these GTIDs'))];
 };
 
@@ -81,9 +81,7 @@ export const drainWants = (
   const { received, witness } = present.role.durability?.report ?? {};
   const saved =
     step === 'note' ? { gtids: received?.gtids ?? '', ...(witness === undefined ? {} : { witness }) } : {};
-  const notes = {
-    [noteKeys.drain(input.service)]: inIncarnation(facts, { ...before, epoch, resumes, ...saved }),
-  };
+  const notes = drainNote(input.service).write(inIncarnation(facts, { ...before, epoch, resumes, ...saved }));
   const noted = evenPaused(note(stage, `drain-${step}`, { notes }, because));
   if (step === 'note') return [noted];
   return [

@@ -3,15 +3,16 @@
  * former one. Each waiting commit keeps its connection until a replica acknowledges, so that state never ends by itself. Killing
  * single connections would not do: MariaDB answers other waiting commits with OK then. Pure.
  */
+
 import { activationOf, highestClaim, sameHolder } from '../../../../cluster/record/epochs.ts';
-import { publishedBy } from '../../../../failover/role/voters.ts';
+import { serverReport } from '../../../../failover/role/server-report.ts';
 import type { Facts } from '../../../../model/facts.ts';
-import type { JsonObject } from '../../../../model/json.ts';
+import type { NoteOf } from '../../../../model/note.ts';
 import { lastKnown } from '../../../../model/reading.ts';
 import type { Want } from '../../../../model/want.ts';
 import { command, note } from '../../desired/steps.ts';
 import { dialects } from '../../dialect/index.ts';
-import { noteKeys } from '../../notes.ts';
+import { lockedOutNote } from '../../notes.ts';
 import type { Observed } from '../../observed.ts';
 import { isStalled } from '../durability.ts';
 import { markerOf } from './role-input.ts';
@@ -30,17 +31,14 @@ const isLosslessPrimary = (facts: Facts, observed: Observed): boolean => {
 
 /** No replica acknowledges, and one would if it got in: it is trying, or its agent stopped it for a failover. */
 const isReplicaOutside = ({ peers, identity }: Facts, service: string): boolean => {
-  const reports = peers.map((peer) => ({
-    ...publishedBy(peer, service),
-    isHalted: peer.status?.services[service]?.['halted'] !== undefined,
-  }));
+  const reports = peers.map(({ status }) => serverReport.anyAge(status, service));
   return (
     !reports.some(({ durability }) => durability?.acknowledges === true) &&
     reports.some(
-      ({ replicatesFrom, isHalted, durability, passive }) =>
+      ({ replicatesFrom, halted, durability, passive }) =>
         passive === undefined &&
         replicatesFrom === lastKnown(identity)?.value.address &&
-        (!isHalted || durability?.received?.final === true),
+        (halted === undefined || durability?.received?.final === true),
     )
   );
 };
@@ -54,10 +52,10 @@ export const lockedOutWants = (
 ): readonly Want[] => {
   const { server, unit, connectionsFull } = observed;
   if (unit.kind === 'unknown' || unit.value.active !== 'active') return [];
-  const key = noteKeys.lockedOut(service);
-  const { start, since } = facts.state.notes[key] ?? {};
-  const noting = (value: JsonObject, because: string): Want =>
-    note(stage, 'locked-out', { notes: { [key]: value } }, because);
+  const lockedOut = lockedOutNote(service);
+  const { start, since } = lockedOut.read(facts.state);
+  const noting = (value: Partial<NoteOf<typeof lockedOutNote>>, because: string): Want =>
+    note(stage, 'locked-out', { notes: lockedOut.write(value) }, because);
   const hangs = server.kind === 'known' && server.value.semiSync?.senderHangs === true;
   const isLockedOut =
     (hangs || (connectionsFull === true && isReplicaOutside(facts, service))) &&
@@ -67,7 +65,7 @@ export const lockedOutWants = (
   const why = hangs ? "it hangs on a replica's former connection" : 'its connections are used up';
   const because = `${why}, so no replica can connect and acknowledge the commits that wait`;
   const begun = noting({ start: unit.value.invocation, since: facts.at.mono }, because);
-  if (start !== unit.value.invocation || typeof since !== 'number') return [begun];
+  if (start !== unit.value.invocation || since === undefined) return [begun];
   if (facts.at.mono - since < patienceMs && !hangs) return [];
   // The unit's ExecStop= fences the server first.
   const restart = ['systemctl', 'restart', '--no-block', dialects[observed.dialect].unit];

@@ -3,8 +3,10 @@
  * reconnects. Pure.
  */
 
-import { durabilityIn } from '../../../../failover/lossless/report.ts';
-import { peerOf, publishedBy } from '../../../../failover/role/voters.ts';
+import { freshServer } from '../../../../failover/role/server-report.ts';
+import { doublingMs } from '../../../../lib/backoff.ts';
+import { field } from '../../../../model/fields.ts';
+import { declareNote } from '../../../../model/note.ts';
 import { processlist } from '../../../../model/processlist.ts';
 import { encodeText } from '../../../../model/secret.ts';
 import type { Want } from '../../../../model/want.ts';
@@ -55,14 +57,24 @@ END`,
   },
 };
 
+export const lostAckNote = declareNote(
+  '<service>.lost-ack',
+  'Attempts to free a commit whose acknowledgement was lost',
+  {
+    start: field.text("systemd's id of the server's start"),
+    mono: field.number('when the last was made, ms since boot'),
+    attempts: field.number('how many were made during this wait'),
+  },
+);
+
 /** How many replicas have the commit that waits, and should have acknowledged it. */
 export const holders = (context: RoleContext): number => {
   const { role } = context.present;
   return role.peers.filter(({ instance }) => {
-    const peer = peerOf(role, instance);
-    const { executed } = publishedBy(peer, role.service);
-    const acknowledges = durabilityIn(peer?.status?.services[role.service])?.acknowledges === true;
-    return acknowledges && executed !== undefined && cures[context.dialect.name].has(context, executed);
+    const { executed, durability } = freshServer(role, instance);
+    return (
+      durability?.acknowledges && executed !== undefined && cures[context.dialect.name].has(context, executed)
+    );
   }).length;
 };
 
@@ -72,14 +84,14 @@ export const lostAckWants = (context: RoleContext): readonly Want[] => {
   const { semiSync } = present.server;
   const waitedMs = (semiSync?.waitingSeconds ?? 0) * 1_000;
   if (semiSync?.waitsForever !== true || waitedMs < firstMs || holders(context) < semiSync.acks) return [];
-  const key = `${input.service}.lost-ack`;
-  const { start, mono, attempts } = facts.state.notes[key] ?? {};
-  const sinceMs = start === present.start && typeof mono === 'number' ? facts.at.mono - mono : waitedMs;
+  const noted = lostAckNote(input.service);
+  const { start, mono, attempts = 0 } = noted.read(facts.state);
+  const sinceMs = start === present.start && mono !== undefined ? facts.at.mono - mono : waitedMs;
   // Attempts count only if they were made during this wait.
-  const made = sinceMs < waitedMs && typeof attempts === 'number' ? attempts : 0;
-  if (sinceMs < firstMs * 2 ** made) return [];
+  const made = sinceMs < waitedMs ? attempts : 0;
+  if (sinceMs < doublingMs({ firstMs, capMs: Number.POSITIVE_INFINITY }, made + 1)) return [];
   const because = `a commit that already reached the replicas has waited for ${semiSync.waitingSeconds} s: its acknowledgement was lost`;
-  const notes = { [key]: { start: present.start, mono: facts.at.mono, attempts: made + 1 } };
+  const notes = noted.write({ start: present.start, mono: facts.at.mono, attempts: made + 1 });
   return [
     note(stage, 'lost-ack', { notes }, because),
     {

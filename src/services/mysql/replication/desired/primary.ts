@@ -3,8 +3,8 @@
 import { nameOfVoter } from '../../../../cluster/members/digest.ts';
 import { beganWithData } from '../../../../cluster/record/epochs.ts';
 import { originOf } from '../../../../failover/lossless/origin.ts';
+import { freshServer } from '../../../../failover/role/server-report.ts';
 import type { RoleDecision } from '../../../../failover/role/types.ts';
-import { peerOf, publishedBy } from '../../../../failover/role/voters.ts';
 import { ledgerSql } from '../../../../model/drill-ledger.ts';
 import { lastKnown } from '../../../../model/reading.ts';
 import { secretTag, type Text } from '../../../../model/secret.ts';
@@ -15,7 +15,7 @@ import { userStatements } from '../../accounts/statements.ts';
 import { outdatedAccounts } from '../../accounts/wanted.ts';
 import { refuseIfFenced } from '../../contents/desired/steps.ts';
 import { notAfter, note, sql, waitFor } from '../../desired/steps.ts';
-import { noteKeys } from '../../notes.ts';
+import { fencedNote, localLoginNote } from '../../notes.ts';
 import { isStalled } from '../durability.ts';
 import { probeStatements } from '../probe.ts';
 import { identityStatements, originStatements } from './accounts.ts';
@@ -32,10 +32,10 @@ const commitMs = 5_000;
 
 /** Clients return to a primary that stays, so they must be disconnected again the next time. */
 const unfence = ({ stage, input, facts }: RoleContext): readonly Want[] => {
-  const key = noteKeys.fenced(input.service);
-  return facts.state.notes[key]?.['epoch'] === undefined
+  const fenced = fencedNote(input.service);
+  return fenced.read(facts.state).epoch === undefined
     ? []
-    : [note(stage, 'unfenced', { notes: { [key]: {} } }, 'it takes clients again')];
+    : [note(stage, 'unfenced', { notes: fenced.clear() }, 'it takes clients again')];
 };
 
 /** The agent's own replicated statements that are due; undefined until the secret is read. */
@@ -79,7 +79,7 @@ const emptyReplicas = (context: RoleContext): readonly string[] => {
   const others = role.voters.entry.members.filter(({ instance }) => instance !== role.self.instance);
   const needsCopy = beganWithData(lastKnown(role.roles)?.value);
   const isEmpty = others.every(({ instance }) => {
-    const { dialect, server, blank } = publishedBy(peerOf(role, instance), role.service);
+    const { dialect, server, blank } = freshServer(role, instance);
     return dialect !== undefined && (server === undefined || (blank === true && needsCopy));
   });
   return isEmpty ? others.map(nameOfVoter) : [];
@@ -125,11 +125,11 @@ const letReplicasIn = (context: RoleContext): readonly Want[] => {
   const due = bundle === undefined ? [] : outdatedAccounts(dialect, present.server, bundle, rules);
   const account = due.find(({ purpose, isCurrent }) => purpose === 'replication' && isCurrent);
   if (account === undefined) return [];
-  const key = noteKeys.login(input.service);
+  const login = localLoginNote(input.service);
   const tag = [account.username, ...account.passwords.map(secretTag)].join(' ');
   const { requires } = rules;
-  const noted = facts.state.notes[key];
-  if (noted?.['tag'] === tag && (noted['requires'] ?? 'none') === requires) return [];
+  const noted = login.read(facts.state);
+  if (noted.tag === tag && (noted.requires ?? 'none') === requires) return [];
   const because = 'no replica acknowledges, and their login has changed';
   const statements = [
     ['SET SESSION sql_log_bin = 0'],
@@ -137,16 +137,16 @@ const letReplicasIn = (context: RoleContext): readonly Want[] => {
   ];
   return [
     sql(stage, 'login', input.options.socket, statements, because),
-    note(stage, 'login', { notes: { [key]: { tag, requires } } }, because),
+    note(stage, 'login', { notes: login.write({ tag, requires }) }, because),
   ];
 };
 
 /** The same change may be needed again later. */
 const forgetLocalLogin = ({ stage, input, facts }: RoleContext): readonly Want[] => {
-  const key = noteKeys.login(input.service);
-  return facts.state.notes[key]?.['tag'] === undefined
+  const login = localLoginNote(input.service);
+  return login.read(facts.state).tag === undefined
     ? []
-    : [note(stage, 'login', { notes: { [key]: {} } }, 'the accounts are up to date')];
+    : [note(stage, 'login', { notes: login.clear() }, 'the accounts are up to date')];
 };
 
 const accountWants = (context: RoleContext): readonly Want[] => {

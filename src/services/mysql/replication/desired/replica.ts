@@ -2,13 +2,24 @@
  * Makes this server replicate from the recorded primary: when an epoch begins, and again if it is repointed within the epoch.
  */
 
-import type { JsonObject } from '../../../../model/json.ts';
+import type { NoteOf, NoteWrites } from '../../../../model/note.ts';
 import { lastKnown } from '../../../../model/reading.ts';
 import type { Credential } from '../../../../model/secret.ts';
 import type { Want } from '../../../../model/want.ts';
+import { witnessNote } from '../../../common/replication/notes.ts';
 import { waitsToSwitch } from '../../accounts/rules.ts';
 import { loginTag } from '../../accounts/wanted.ts';
 import { note, sql, waitFor } from '../../desired/steps.ts';
+import {
+  astrayNote,
+  drainNote,
+  errantNote,
+  followingNote,
+  joinedNote,
+  rebuildNote,
+  renewalNote,
+  strandedNote,
+} from '../../notes.ts';
 import type { ReplicationState } from '../../observed.ts';
 import { isDelayed, wantedDelay } from '../../readers/choice.ts';
 import { ownStopWants } from '../../readers/turning.ts';
@@ -20,7 +31,6 @@ import type { ReplicaContext } from './context.ts';
 import { errantNow, errantWants } from './errant.ts';
 import { disconnectWant } from './fence.ts';
 import { repointedOf, takeover } from './repointed.ts';
-import { noteKeys } from './role-input.ts';
 import { fruitlessRecovery, isDrained, isDrainObsolete, isPrimaryWritable, isStranded } from './stranded.ts';
 
 const isSlow = ({ present, facts }: ReplicaContext): boolean => {
@@ -44,7 +54,7 @@ const isSlow = ({ present, facts }: ReplicaContext): boolean => {
 const slowToReconnect = (follow: ReplicaContext): string | undefined => {
   const { input, facts, present, decision } = follow;
   // Only the note shows that the agent stopped the receiver, and not somebody else.
-  const begun = facts.state.notes[noteKeys.renewal(input.service)]?.['epoch'] === decision.epoch;
+  const begun = renewalNote(input.service).read(facts.state).epoch === decision.epoch;
   const isBegun = begun && present.server.replication?.io === 'stopped';
   if (!isBegun && (!isSlow(follow) || errantNow(follow).length > 0)) return undefined;
   if (!isPrimaryWritable(follow) || takeover(follow, present.role.arbiter) !== undefined) return undefined;
@@ -58,14 +68,14 @@ const bothThreadsStopped = (r: ReplicationState | undefined): boolean =>
  * Whether the replica must be given a new replication password. A lossless primary needs its replicas to acknowledge the
  * password change, so they switch after it. The delayed replica would see that change too late.
  */
-const hasNewPassword = (follow: ReplicaContext, credential: Credential, noted: JsonObject): boolean => {
+const hasNewPassword = (follow: ReplicaContext, credential: Credential, noted: Following): boolean => {
   const { decision, present } = follow;
   const { replication, accounts } = present.server;
-  if (noted['epoch'] !== decision.epoch || decision.executed === undefined || bothThreadsStopped(replication))
+  if (noted.epoch !== decision.epoch || decision.executed === undefined || bothThreadsStopped(replication))
     return false;
   const isKnown = accounts.some(({ username, tag }) => `${username} ${tag}` === loginTag(credential));
   return (
-    noted['credential'] !== loginTag(credential) &&
+    noted.credential !== loginTag(credential) &&
     ((isKnown && !waitsToSwitch(follow)) ||
       isDelayed(follow) ||
       !isLossless(follow) ||
@@ -90,21 +100,26 @@ const noteFollowing = (
   { stage, input, facts, decision }: ReplicaContext,
   credential: string,
   because: string,
-  recovery = facts.state.notes[noteKeys.following(input.service)]?.['recovery'] ?? null,
+  recovery = followingNote(input.service).read(facts.state).recovery ?? null,
 ): Want => {
   const { epoch, address } = decision;
   const following = { epoch, source: address, credential, recovery };
-  return note(stage, 'following', { notes: { [noteKeys.following(input.service)]: following } }, because);
+  return note(stage, 'following', { notes: followingNote(input.service).write(following) }, because);
 };
 
-const passing: readonly (keyof typeof noteKeys)[] = ['astray', 'errant', 'stranded', 'renewal', 'drain'];
+const passing = [astrayNote, errantNote, strandedNote, renewalNote, drainNote];
+
+type Clearable = Pick<ReturnType<typeof astrayNote>, 'isEmpty' | 'clear'>;
+type Following = NoteOf<typeof followingNote>;
 
 /** Clears the notes of conditions that have ended. */
-const forget = (follow: ReplicaContext, which = passing): readonly Want[] => {
+const forget = (
+  follow: ReplicaContext,
+  which: readonly ((service: string) => Clearable)[] = passing,
+): readonly Want[] => {
   const { stage, input, facts } = follow;
-  const keys = which.map((name) => noteKeys[name](input.service));
-  const left = keys.filter((key) => Object.keys(facts.state.notes[key] ?? {}).length > 0);
-  const notes = Object.fromEntries(left.map((key) => [key, {}]));
+  const left = which.map((of) => of(input.service)).filter((one) => !one.isEmpty(facts.state));
+  const notes: NoteWrites = Object.assign({}, ...left.map((one) => one.clear()));
   return left.length === 0 ? [] : [note(stage, 'over', { notes }, 'the recorded conditions have ended')];
 };
 
@@ -148,10 +163,10 @@ const setUp = (
     ...(delay === undefined ? [] : [dialect.delayBy(delay)]),
     ...dialect.replicateFrom(source, demoted, version),
   ];
-  const noted = follow.facts.state.notes[noteKeys.following(input.service)];
+  const noted = followingNote(input.service).read(follow.facts.state);
   // A new epoch is noted once replication is seen running; a new password, as soon as it is set.
   const handedOver =
-    noted?.['epoch'] === decision.epoch
+    noted.epoch === decision.epoch
       ? [noteFollowing(follow, loginTag(credential), 'the replication password was set', recovery)]
       : [];
   const change = sql(stage, 'follow', input.options.socket, statements, because);
@@ -160,7 +175,7 @@ const setUp = (
     ...(replication === undefined ? attachWants(follow) : []),
     ...(delay === undefined ? [] : beforeDelay(follow, delay, because)),
     // The change drops the relay log.
-    ...(witness === undefined ? [...forget(follow, ['witness']), change] : [change, witness]),
+    ...(witness === undefined ? [...forget(follow, [witnessNote]), change] : [change, witness]),
     ...handedOver,
     ...forget(follow),
     waitFor(
@@ -177,15 +192,15 @@ const isHere = ({ input, decision, present }: ReplicaContext): boolean => {
   return replication?.host === decision.address && replication.port === input.options.port;
 };
 
-const whySetUp = (follow: ReplicaContext, noted: JsonObject): string | undefined => {
+const whySetUp = (follow: ReplicaContext, noted: Following): string | undefined => {
   const { decision, present } = follow;
   const { replication } = present.server;
   const { writer, epoch } = decision;
-  if (noted['epoch'] !== epoch && !isHere(follow))
+  if (noted.epoch !== epoch && !isHere(follow))
     return `${writer.instance} holds epoch ${epoch}, and this server replicates from ${replication?.host ?? 'nobody'}`;
   // A receiver that was stopped for a failover, or refused by a successor that then had less than this server.
   const isLeft =
-    noted['epoch'] !== epoch &&
+    noted.epoch !== epoch &&
     replication?.io === 'stopped' &&
     ((replication.sql === 'running' && replication.error === '') || isDrained(follow));
   return isLeft
@@ -208,11 +223,11 @@ const resume = (follow: ReplicaContext, credential: Credential, recovery: string
   const { stage, input, facts } = follow;
   const stopped = `recovery ${recovery} found no successor and stopped it`;
   if (!input.options.restart_replicas) return [waitToRun(follow, `${stopped}, and restart_replicas is off`)];
-  const key = noteKeys.stranded(input.service);
+  const stranded = strandedNote(input.service);
   const noted =
-    facts.state.notes[key]?.['recovery'] === recovery
+    stranded.read(facts.state).recovery === recovery
       ? []
-      : [note(stage, 'stranded', { notes: { [key]: { recovery } } }, stopped)];
+      : [note(stage, 'stranded', { notes: stranded.write({ recovery }) }, stopped)];
   const because = `${stopped}, and the primary is writable`;
   const applying = applyWants(follow, because);
   if (applying.length > 0) return [...noted, ...applying];
@@ -224,24 +239,28 @@ const reconfigure = (follow: ReplicaContext, credential: Credential, because: st
   const { stage, input, facts, decision } = follow;
   // Applying would take as long as the delay, and no commit rests on this relay log.
   if (isDelayed(follow)) return setUp(follow, credential, because);
-  const key = noteKeys.renewal(input.service);
+  const renewal = renewalNote(input.service);
   const { epoch } = decision;
   const applying = applyWants(follow, because);
   // Set up as demoted: its position may be a transaction of its own, which the replica position lacks.
   if (applying.length === 0) return setUp(follow, credential, because, undefined, true);
-  const isNoted = facts.state.notes[key]?.['epoch'] === epoch;
-  const noted = isNoted ? [] : [note(stage, 'renewal', { notes: { [key]: { epoch } } }, because)];
+  const isNoted = renewal.read(facts.state).epoch === epoch;
+  const noted = isNoted ? [] : [note(stage, 'renewal', { notes: renewal.write({ epoch }) }, because)];
   return [...noted, ...applying];
 };
 
 /** The wants of a server that replicates from the primary, or did when `noted` was written. */
-const settled = (follow: ReplicaContext, credential: Credential, noted: JsonObject): readonly Want[] => {
+const whileFollowing = (
+  follow: ReplicaContext,
+  credential: Credential,
+  noted: Following,
+): readonly Want[] => {
   const { stage, input, dialect, present, decision } = follow;
   const { replication } = present.server;
   const { epoch, address } = decision;
   const fruitless = fruitlessRecovery(follow)?.uid;
-  const isAnswered = fruitless === undefined || noted['recovery'] === fruitless;
-  const isNoted = noted['epoch'] === epoch && isAnswered;
+  const isAnswered = fruitless === undefined || noted.recovery === fruitless;
+  const isNoted = noted.epoch === epoch && isAnswered;
   if (replication?.relayDamaged && isPrimaryWritable(follow))
     return setUp(follow, credential, 'its relay log cannot be read, and the primary has all of it');
   const wrong = slowToReconnect(follow) ?? wrongTls(follow) ?? wrongDelay(follow);
@@ -250,8 +269,8 @@ const settled = (follow: ReplicaContext, credential: Credential, noted: JsonObje
     const because = `it replicates from ${address} in epoch ${epoch}`;
     // Keep the noted password tag. A new password that was noted without being set would never be set.
     const { credential: handed = loginTag(credential) } = noted;
-    const following = noteFollowing(follow, String(handed), because, fruitless);
-    const over = isCaughtUp(follow) ? [...passing, 'rebuild' as const, 'joined' as const] : passing;
+    const following = noteFollowing(follow, handed, because, fruitless);
+    const over = isCaughtUp(follow) ? [...passing, rebuildNote, joinedNote] : passing;
     return [...(isNoted ? [] : [following]), ...forget(follow, over)];
   }
   if (lacksLogin(replication, credential)) {
@@ -271,7 +290,7 @@ const settled = (follow: ReplicaContext, credential: Credential, noted: JsonObje
       'replication was stopped for a failover, but the primary did not change',
     );
   // No start if it ran in this epoch: a takeover stops its successor, and a start would delete the successor's relay log.
-  if (!bothThreadsStopped(replication) || noted['epoch'] === epoch) return [waitToRun(follow)];
+  if (!bothThreadsStopped(replication) || noted.epoch === epoch) return [waitToRun(follow)];
   const because = 'replication was configured but never started';
   return [sql(stage, 'start', input.options.socket, dialect.startReplication, because), waitToRun(follow)];
 };
@@ -283,11 +302,11 @@ const repointedWants = (follow: ReplicaContext, credential: Credential): readonl
     case 'stopped':
       return [waitToRun(follow)];
     case 'takeover':
-      return [...forget(follow, ['astray']), waitToRun(follow, astray.because)];
+      return [...forget(follow, [astrayNote]), waitToRun(follow, astray.because)];
     case 'waits': {
       const left = `it is moved back in ${Math.ceil(astray.ms / 1_000)} s unless a takeover runs`;
       if (astray.note === undefined) return [waitToRun(follow, left)];
-      const notes = { [noteKeys.astray(follow.input.service)]: astray.note };
+      const notes = astrayNote(follow.input.service).write(astray.note);
       const because = 'records when the replica was found repointed';
       return [note(follow.stage, 'astray', { notes }, because), waitToRun(follow, left)];
     }
@@ -303,11 +322,11 @@ export const replicationWants = (follow: ReplicaContext): readonly Want[] => {
     const because = facts.secrets.kind === 'unknown' ? facts.secrets.because : 'it has no key replication';
     return [waitFor('barrier', 'the secret is read', ['the secret'], because)];
   }
-  const noted = facts.state.notes[noteKeys.following(input.service)] ?? {};
-  if (noted['epoch'] === follow.decision.epoch && !isHere(follow)) return repointedWants(follow, credential);
+  const noted = followingNote(input.service).read(facts.state);
+  if (noted.epoch === follow.decision.epoch && !isHere(follow)) return repointedWants(follow, credential);
   const because = whySetUp(follow, noted);
   if (because !== undefined) return errantWants(follow) ?? setUp(follow, credential, because);
-  if (!hasNewPassword(follow, credential, noted)) return settled(follow, credential, noted);
+  if (!hasNewPassword(follow, credential, noted)) return whileFollowing(follow, credential, noted);
   const again = isLossless(follow) ? reconfigure : setUp;
   return errantWants(follow) ?? again(follow, credential, 'the replication password has changed');
 };

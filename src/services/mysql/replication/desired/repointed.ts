@@ -2,16 +2,18 @@
  * Handles a replica that was repointed within an epoch. Orchestrator moves replicas under a successor before the record
  * names it. If that successor never claims an epoch, they are left replicating from a server that is not the primary.
  */
+
 import { isDeepStrictEqual } from 'node:util';
 import { isRunning, unsettled } from '../../../../failover/role/evidence.ts';
-import { peerOf, publishedBy } from '../../../../failover/role/voters.ts';
+import { serverReport } from '../../../../failover/role/server-report.ts';
 import type { ArbiterView, SeenRecovery } from '../../../../model/arbiter.ts';
-import type { JsonObject } from '../../../../model/json.ts';
+import type { NoteOf } from '../../../../model/note.ts';
+import { peerStatus } from '../../../../model/peer.ts';
 import { lastKnown, type Reading } from '../../../../model/reading.ts';
+import { astrayNote } from '../../notes.ts';
 import type { ReplicationState } from '../../observed.ts';
 import { notesOf } from '../durability.ts';
 import type { ReplicaContext } from './context.ts';
-import { noteKeys } from './role-input.ts';
 
 /**
  * The wait before the replica is moved back, in ms. A failover needs less from moving a replica to recording the epoch: some
@@ -56,7 +58,7 @@ export type Repointed =
   | { readonly kind: 'stopped' }
   | { readonly kind: 'takeover'; readonly because: string }
   /** `note`: what to save when the move is first seen. */
-  | { readonly kind: 'waits'; readonly ms: number; readonly note?: JsonObject }
+  | { readonly kind: 'waits'; readonly ms: number; readonly note?: NoteOf<typeof astrayNote> }
   | { readonly kind: 'move'; readonly because: string };
 
 /** What to do with a server that replicated from the primary in this epoch, and now has another source or none. */
@@ -68,15 +70,15 @@ export const repointedOf = (follow: ReplicaContext): Repointed => {
   const { arbiter, election } = present.role;
   const isWritable =
     election !== undefined &&
-    publishedBy(peerOf(facts, decision.writer.instance), input.service).readOnly === false;
+    serverReport.fresh(peerStatus(facts, decision.writer.instance), input.service).readOnly === false;
   const waitMs = isWritable ? moveBackWhileWritableMs : moveBackMs;
   const because = isWritable && arbiter?.kind === 'unknown' ? undefined : takeover(follow, arbiter);
   if (because !== undefined) return { kind: 'takeover', because };
   const now = facts.at.mono;
   const source = replication === undefined ? 'nobody' : `${replication.host}:${replication.port}`;
   const place = { epoch: decision.epoch, source, boot: facts.host.bootId };
-  const { since, ...noted } = facts.state.notes[noteKeys.astray(input.service)] ?? {};
-  if (typeof since !== 'number' || !isDeepStrictEqual(noted, place)) {
+  const { since, ...noted } = astrayNote(input.service).read(facts.state);
+  if (since === undefined || !isDeepStrictEqual(noted, place)) {
     return { kind: 'waits', ms: waitMs, note: { ...place, since: now } };
   }
   if (now - since < waitMs) return { kind: 'waits', ms: since + waitMs - now };

@@ -7,11 +7,10 @@ import type { Facts } from '../../../../model/facts.ts';
 import type { PromotionDecision, PromotionRequest } from '../../../../model/promotion.ts';
 import { lastKnown } from '../../../../model/reading.ts';
 import type { ServerView } from '../../../common/replication/driver.ts';
-import { parseActivationNote } from '../../../common/replication/notes.ts';
+import { activationIn } from '../../../common/replication/notes.ts';
 import { promotionOf, roleInputOf } from '../../../common/replication/role-input.ts';
 import type { Marker } from '../../datadir/marker.ts';
 import { dialects } from '../../dialect/index.ts';
-import { noteKeys } from '../../notes.ts';
 import { type Observed, receivedOf, type ServerState } from '../../observed.ts';
 import type { MysqlOptions } from '../../options.ts';
 import { gtidsOf, originOfData, reportOf, type Seen } from '../durability.ts';
@@ -33,8 +32,6 @@ export interface Present {
   readonly applierBlockers?: Observed['applierBlockers'];
   readonly killedCommits?: Observed['killedCommits'];
 }
-
-export { noteKeys };
 
 export const markerOf = (observed: Observed): Marker | undefined => {
   const marker = observed.datadir.kind === 'known' ? observed.datadir.value.marker : undefined;
@@ -104,7 +101,7 @@ export const presentOf = (input: Input, facts: Facts, observed: Observed): Prese
   if (observed.server.kind === 'unknown') return `the server (${observed.server.because})`;
   if (start === undefined) return 'the unit of the server';
   const [server, dialect] = [observed.server.value, dialects[observed.dialect]];
-  const noted = parseActivationNote(facts.state.notes[noteKeys.opening(input.service)]);
+  const noted = activationIn(facts.state, input.service);
   // Only the agent closes a standby's primary. Its fence finds read_only on, and so notes nothing.
   const isFenced = server.standby !== undefined && server.readOnly && noted?.phase === 'open';
   const opening = isFenced ? { ...noted, phase: 'closed' as const } : noted;

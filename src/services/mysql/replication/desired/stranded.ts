@@ -3,15 +3,17 @@
  * [R], and nothing restarts it when the primary is back. A replica that an operator stopped stays stopped (the rejoin rule in
  * docs/internals/protocol.md).
  */
+
 import { successorOf, unsettled } from '../../../../failover/role/evidence.ts';
-import { peerOf, publishedBy } from '../../../../failover/role/voters.ts';
+import { serverReport } from '../../../../failover/role/server-report.ts';
 import type { SeenRecovery } from '../../../../model/arbiter.ts';
+import { peerStatus } from '../../../../model/peer.ts';
 import { lastKnown } from '../../../../model/reading.ts';
+import { strandedNote } from '../../notes.ts';
 import type { ReplicationState } from '../../observed.ts';
 import { notesOf } from '../durability.ts';
 import type { ReplicaContext } from './context.ts';
 import { takeover } from './repointed.ts';
-import { noteKeys } from './role-input.ts';
 
 /** The recorded primary's newest recovery, if it found no successor and no takeover is under way. */
 export const fruitlessRecovery = (follow: ReplicaContext): SeenRecovery | undefined => {
@@ -37,7 +39,7 @@ export const wasCutOff = ({ io, sql, error, applierError }: ReplicationState): b
   io === 'stopped' && sql === 'stopped' && error !== applierError;
 
 export const isPrimaryWritable = ({ input, present, decision }: ReplicaContext): boolean => {
-  const reported = publishedBy(peerOf(present.role, decision.writer.instance), input.service);
+  const reported = serverReport.fresh(peerStatus(present.role, decision.writer.instance), input.service);
   return reported.server === decision.writer.server && reported.readOnly === false;
 };
 
@@ -56,8 +58,8 @@ export const isDrainObsolete = (follow: ReplicaContext): boolean => {
 export const isStranded = (follow: ReplicaContext): boolean => {
   const { input, facts, present } = follow;
   const { replication } = present.server;
-  // An empty note means that the condition has ended.
-  const noted = facts.state.notes[noteKeys.stranded(input.service)]?.['recovery'] !== undefined;
+
+  const noted = strandedNote(input.service).read(facts.state).recovery !== undefined;
   const isLeft =
     replication?.io === 'stopped' && (noted || wasCutOff(replication) || isHalfStopped(follow, replication));
   return (isLeft && isPrimaryWritable(follow)) || isDrainObsolete(follow);

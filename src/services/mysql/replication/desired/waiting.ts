@@ -1,6 +1,7 @@
 /** Switches whether this server's commits wait for replicas (docs/durability.md). Only a primary's may. Pure. */
+
 import { highestClaim } from '../../../../cluster/record/epochs.ts';
-import { publishedBy } from '../../../../failover/role/voters.ts';
+import { serverReport } from '../../../../failover/role/server-report.ts';
 import { lastKnown } from '../../../../model/reading.ts';
 import type { Want } from '../../../../model/want.ts';
 import { sql, waitFor } from '../../desired/steps.ts';
@@ -15,7 +16,7 @@ import { disconnectWant } from './fence.ts';
  */
 const hasReplica = ({ input, facts, present }: RoleContext): boolean =>
   facts.peers.some((peer) => {
-    const { durability, executed, passive } = publishedBy(peer, input.service);
+    const { durability, executed, passive } = serverReport.anyAge(peer?.status, input.service);
     if (passive !== undefined) return false;
     if (durability === undefined) return executed !== undefined;
     return present.server.readOnly

@@ -4,8 +4,9 @@ import { highestClaim } from '../../../../../src/cluster/record/epochs.ts';
 import { isProved, successionOf } from '../../../../../src/cluster/record/handovers.ts';
 import { isCurrent } from '../../../../../src/failover/lossless/testimony.ts';
 import { isRunning, successorOf, unsettled } from '../../../../../src/failover/role/evidence.ts';
+import { freshServer } from '../../../../../src/failover/role/server-report.ts';
 import type { RoleDecision } from '../../../../../src/failover/role/types.ts';
-import { isGone, peerOf, publishedBy } from '../../../../../src/failover/role/voters.ts';
+import { isGone } from '../../../../../src/failover/role/voters.ts';
 import { isMadeBy, type Member, repoint, startApplier, startReplication, stopReceiver } from './database.ts';
 import type { Pass } from './look.ts';
 import type { CommitWorld } from './world.ts';
@@ -86,7 +87,7 @@ export const repairFromWitness = (member: Member, pass: Pass): void => {
   const isLost = outage?.epoch === top?.epoch && outage?.votedAt !== undefined && outage.cause !== 'closed';
   if (top === undefined || !isLost || db.notes.unattached !== true) return;
   for (const { instance, status } of input.peers) {
-    const { durability, executed } = publishedBy(peerOf(input, instance), input.service);
+    const { durability, executed } = freshServer(input, instance);
     const agrees = status?.ballot?.lost === top.epoch && durability?.witness?.epoch === top.epoch;
     if (!agrees || executed === undefined || !input.gtid.contains(executed, top.baseGtid)) continue;
     const errant = input.gtid.lacks(executed, input.local.executed) ?? [];
@@ -136,7 +137,7 @@ const ledAstray = (follow: Following): void => {
   const { notes } = member.db;
   const standsStill = (input.local.receives !== true || !db.applies) && !(db.failed && db.applies);
   if (input.local.source !== undefined && standsStill && notes.drain?.resumes !== true) return;
-  const told = publishedBy(peerOf(input, follow.decision.writer.instance), input.service);
+  const told = freshServer(input, follow.decision.writer.instance);
   const isOpen = input.election !== undefined && told.readOnly === false;
   const isHeld = isOpen && input.arbiter?.kind === 'unknown' ? false : isMoving(follow);
   notes.astraySince = isHeld ? undefined : (notes.astraySince ?? world.now);
@@ -148,7 +149,7 @@ const settled = (follow: Following): void => {
   const { notes } = member.db;
   const { epoch, writer } = decision;
   const isStopped = input.local.receives !== true;
-  const isOpen = publishedBy(peerOf(input, writer.instance), input.service).readOnly === false;
+  const isOpen = freshServer(input, writer.instance).readOnly === false;
   const [newest] = isMoving(follow) ? [] : (recoveriesOf(follow) ?? []);
   const isHalfStopped = isStopped && db.applies && newest?.endedAt === undefined;
   if (

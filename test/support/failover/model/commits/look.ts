@@ -13,8 +13,8 @@ import { isCurrent, testimonyOf } from '../../../../../src/failover/lossless/tes
 import { voterReportsOf } from '../../../../../src/failover/lossless/voter-reports.ts';
 import { lastRemoval } from '../../../../../src/failover/lossless/witnesses.ts';
 import { unsettled } from '../../../../../src/failover/role/evidence.ts';
+import { serverReport } from '../../../../../src/failover/role/server-report.ts';
 import type { Gtids, RoleInput } from '../../../../../src/failover/role/types.ts';
-import { publishedIn } from '../../../../../src/failover/role/voters.ts';
 import type { PeerStatus } from '../../../../../src/model/peer.ts';
 import { lastKnown } from '../../../../../src/model/reading.ts';
 import type { RoleRecord } from '../../../../../src/model/roles.ts';
@@ -142,7 +142,7 @@ export const holdFileOf = ({ agent, db }: Member, { input, record }: Pass): Data
   const { arbiter, self } = input;
   const opened = record && lastActivated(record);
   if (record === undefined || opened === undefined) return db.hold;
-  const own = { ...publishedIn(agent.published.services['mysql']), voter: self };
+  const own = { ...serverReport.anyAge(agent.published, 'mysql'), voter: self };
   const view = arbiter?.kind === 'known' ? arbiter.value : undefined;
   const open = view === undefined ? [] : unsettled(record, view);
   const [address, standings] = [

@@ -1,10 +1,11 @@
 /** Carries out the steps of the real driver of PostgreSQL. A step that the model does not know fails the test. */
+
 import { basename } from 'node:path';
 import { decideAcknowledgement } from '../../../../../src/failover/role/acknowledge.ts';
 import { decideRole } from '../../../../../src/failover/role/decide.ts';
 import type { RoleInput } from '../../../../../src/failover/role/types.ts';
 import type { Step, StepOf } from '../../../../../src/model/step.ts';
-import { parseActivationNote, roleNotes } from '../../../../../src/services/common/replication/notes.ts';
+import { activationIn } from '../../../../../src/services/common/replication/notes.ts';
 import { roleWants } from '../../../../../src/services/postgresql/cluster/desired.ts';
 import { donorsOf } from '../../../../../src/services/postgresql/cluster/desired-fill.ts';
 import { memberPlacesOf } from '../../../../../src/services/postgresql/cluster/places.ts';
@@ -40,9 +41,9 @@ const write = ({ pg }: Node, { input }: Pass, path: string, text?: string): void
   else pg.histories.set(timeline, text);
 };
 
-const note = (world: PostgresqlWorld, node: Node, { notes = {} }: StepOf<'state.note'>): void => {
+const note = (world: PostgresqlWorld, node: Node, { notes }: StepOf<'state.note'>): void => {
   node.pg.notes = { ...node.pg.notes, ...notes };
-  const opening = parseActivationNote(notes[roleNotes.opening(service)]);
+  const opening = activationIn({ notes: notes ?? {} }, service);
   if (opening === undefined) return;
   node.disk.note = opening;
   if (node.server.open && node.db.epoch !== opening.epoch) world.opened(node, opening.epoch);

@@ -1,11 +1,13 @@
 /** Turns the model into the facts and the observation that the real driver of PostgreSQL takes. */
+
 import { trackElection } from '../../../../../src/failover/election/outage.ts';
-import { defaultTerms, leaseEnd } from '../../../../../src/failover/lease/terms.ts';
+import { leaseEnd } from '../../../../../src/failover/lease/terms.ts';
 import type { RoleInput } from '../../../../../src/failover/role/types.ts';
 import type { Facts } from '../../../../../src/model/facts.ts';
+import { defaultTerms } from '../../../../../src/model/lease.ts';
 import { known, lastKnown, unknown } from '../../../../../src/model/reading.ts';
 import { emptyState } from '../../../../../src/model/state.ts';
-import { roleNotes } from '../../../../../src/services/common/replication/notes.ts';
+import { openingNote } from '../../../../../src/services/common/replication/notes.ts';
 import { sourceIn } from '../../../../../src/services/postgresql/cluster/connection.ts';
 import type { MemberDisk, ServerState } from '../../../../../src/services/postgresql/cluster/observed.ts';
 import { positionAt, tipOf } from '../../../../../src/services/postgresql/cluster/position.ts';
@@ -100,7 +102,7 @@ const factsOf = (world: PostgresqlWorld, node: Node, seen: RoleInput): Facts => 
       ...emptyState,
       ...(acknowledged && { acknowledged: { ...acknowledged, incarnation } }),
       closed: { incarnation, epochs: node.disk.closed },
-      notes: { ...node.pg.notes, ...(opening && { [roleNotes.opening(service)]: { ...opening } }) },
+      notes: { ...node.pg.notes, ...(opening && { [openingNote(service).key]: { ...opening } }) },
     },
   };
 };

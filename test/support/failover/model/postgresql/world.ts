@@ -1,7 +1,8 @@
 /** The world of commits with PostgreSQL's servers. Its agents run the real driver, from the observation to the steps. */
+
 import type { RoleInput } from '../../../../../src/failover/role/types.ts';
 import type { Want } from '../../../../../src/model/want.ts';
-import { roleNotes } from '../../../../../src/services/common/replication/notes.ts';
+import { unattachedNote } from '../../../../../src/services/common/replication/notes.ts';
 import type { ServerState } from '../../../../../src/services/postgresql/cluster/observed.ts';
 import { withTag } from '../../../../../src/services/postgresql/cluster/position.ts';
 import { presentOf } from '../../../../../src/services/postgresql/cluster/present.ts';
@@ -26,7 +27,7 @@ const makePostgres = (id: string, isPrimary: boolean): Postgres => ({
   ...{ wal: [...firstRecords], replayed: 2, roleText: '', loaded: '', boot: 0, isUnpromoted: !isPrimary },
   histories: new Map([[2, `${withTag('', 's1')}1\t0/1\tpromoted\n`]]),
   member: { v: 1, cluster: 'orders', incarnation: 'inc-1', server: serverOf(id), phase: 'member' },
-  notes: isPrimary ? { [roleNotes.unattached(service)]: { epoch: 1, incarnation: 'inc-1' } } : {},
+  notes: isPrimary ? { [unattachedNote(service).key]: { epoch: 1, incarnation: 'inc-1' } } : {},
 });
 
 export class PostgresqlWorld extends CommitWorld {

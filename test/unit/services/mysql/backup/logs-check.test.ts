@@ -1,8 +1,8 @@
 /** Whether binary logs are stored in time, by what the timed run of this host has left. */
 import { expect, it } from 'vitest';
-import type { LogsEnd } from '../../../../../src/backup/binlogs/catalog.ts';
-import { afterLogsPoll } from '../../../../../src/backup/binlogs/notes.ts';
-import { parsePoint } from '../../../../../src/backup/binlogs/point.ts';
+import type { LogsEnd } from '../../../../../src/backup/mysql/binlogs/catalog.ts';
+import { afterLogsPoll } from '../../../../../src/backup/mysql/binlogs/notes.ts';
+import { parsePoint } from '../../../../../src/backup/mysql/binlogs/point.ts';
 import { type ArchiveJobStatus, archiveStatusFile } from '../../../../../src/model/archive-status.ts';
 import { backupStatusFile } from '../../../../../src/model/backup-status.ts';
 import { stateDirectory } from '../../../../../src/model/places.ts';

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Facts } from '../../../../../src/model/facts.ts';
 import { known } from '../../../../../src/model/reading.ts';
-import { afterRewind, nextIncarnation, rewindNotes } from '../../../../../src/model/rewind.ts';
+import { afterRewind, nextIncarnation } from '../../../../../src/model/rewind.ts';
 import { rewindStages } from '../../../../../src/services/mysql/backup/desired/rewind.ts';
 import { verifyOf } from '../../../../../src/services/mysql/backup/options.ts';
 import { input, observedBy } from '../../../../support/builders/beginning.ts';
@@ -12,7 +12,7 @@ const { incarnation } = by.members();
 const rewind = { incarnation: nextIncarnation(incarnation), begin: 'latest' };
 const pause = { number: 1, by: 'root', reason: '', instance: 'i-1', at: '', until: '', rewind };
 const roles = known(by.record({ pauses: [pause] }), by.now);
-const state = { ...by.facts().state, notes: { [rewindNotes.arbiter]: rewind, [rewindNotes.ready]: rewind } };
+const state = { ...by.facts().state, notes: { 'rewind.arbiter': rewind, 'rewind.ready': rewind } };
 const ready = (id: string) => by.peer(id, {}, { readyFor: rewind.incarnation });
 
 /** Of a host whose data is aside. */

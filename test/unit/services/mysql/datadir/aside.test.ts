@@ -60,7 +60,7 @@ const act = (step: Step): void => {
       runs = false;
       return;
     case 'state.note':
-      notes = { ...notes, ...step.notes };
+      Object.assign(notes, step.notes);
       return;
     case 'file.write':
       writeFileSync(step.path, step.content.join(''));

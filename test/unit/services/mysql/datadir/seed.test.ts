@@ -1,4 +1,5 @@
 /** What an empty data directory is filled with, by what the others say. */
+
 import { describe, expect, it } from 'vitest';
 import type { JsonObject } from '../../../../../src/model/json.ts';
 import { known, unknown } from '../../../../../src/model/reading.ts';
@@ -9,6 +10,7 @@ import {
   type SeedPeer,
   seedFrom,
 } from '../../../../../src/services/mysql/datadir/desired/seed.ts';
+import { donorReportOf } from '../../../../../src/services/mysql/datadir/report.ts';
 import type { SourceLogs } from '../../../../../src/services/mysql/observed.ts';
 import * as by from '../../../../support/builders/mysql.ts';
 import { facts, now, peer, record, silent, writerEntry } from '../../../../support/builders/mysql.ts';
@@ -16,7 +18,7 @@ import { facts, now, peer, record, silent, writerEntry } from '../../../../suppo
 const at = (instance: string, report?: JsonObject): SeedPeer => ({
   instance,
   address: `10.0.0.${instance.slice(2)}`,
-  ...(report === undefined ? {} : { report }),
+  ...(report === undefined ? {} : { report: donorReportOf({ services: { report } }, 'report') }),
 });
 
 const gives = { givesCopies: true } as const;

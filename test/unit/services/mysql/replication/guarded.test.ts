@@ -1,8 +1,9 @@
 /** Which server its agent keeps on a lease: one that takes writes, or is about to; and that none opens without. */
+
 import { describe, expect, it } from 'vitest';
-import { defaultTerms } from '../../../../../src/failover/lease/terms.ts';
 import type { Facts } from '../../../../../src/model/facts.ts';
 import type { LeaseView } from '../../../../../src/model/lease.ts';
+import { defaultTerms } from '../../../../../src/model/lease.ts';
 import { known, unknown } from '../../../../../src/model/reading.ts';
 import type { Observed } from '../../../../../src/services/mysql/observed.ts';
 import { guarded } from '../../../../../src/services/mysql/replication/guarded.ts';

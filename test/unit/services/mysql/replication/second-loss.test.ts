@@ -1,5 +1,7 @@
 /** The successor is lost before the old primary has repaired itself. */
+
 import { describe, expect, it } from 'vitest';
+import { serverReport } from '../../../../../src/failover/role/server-report.ts';
 import type { Facts } from '../../../../../src/model/facts.ts';
 import type { JsonObject } from '../../../../../src/model/json.ts';
 import { unknown } from '../../../../../src/model/reading.ts';
@@ -48,7 +50,7 @@ const alone = (observed: Observed = oldPrimary()): Observed => ({
   source: unknown('no answer'),
 });
 const abstention = (facts: Facts, observed: Observed) =>
-  (mysqlProfile.publish?.(input, observed, facts)['durability'] as JsonObject | undefined)?.['abstains'];
+  serverReport.decode(mysqlProfile.publish(input, observed, facts)).durability?.abstains;
 
 describe('a former primary', () => {
   it('abstains until it replicates', () => {

@@ -1,5 +1,7 @@
 /** For how long the agent has seen the GTIDs of its server only grow. */
+
 import { expect, it } from 'vitest';
+import { copiesReport } from '../../../../../src/services/mysql/datadir/report.ts';
 import { mariadb } from '../../../../../src/services/mysql/dialect/mariadb.ts';
 import { mysql } from '../../../../../src/services/mysql/dialect/mysql.ts';
 import { publish } from '../../../../../src/services/mysql/index.ts';
@@ -40,10 +42,10 @@ it('is published, also after a clock correction', async () => {
   const at = (ms: number, clock = 0) => ({ at: { wall: by.now.wall + ms + clock, mono: by.now.mono + ms } });
   const first = await see({}, at(0));
   const later = await see({}, at(30_000, 7_000));
-  expect([first, later].map((seen) => publish(seen)['watchedSince'])).toEqual([
+  expect([first, later].map((seen) => copiesReport.decode(publish(seen)).watchedSince)).toEqual([
     by.now.wall,
     by.now.wall + 7_000,
   ]);
   sql.on('@@version', [{ ...serverRow, executed: '0-1-6' }]);
-  expect(publish(await see({}, at(60_000)))['watchedSince']).toBe(by.now.wall + 60_000);
+  expect(copiesReport.decode(publish(await see({}, at(60_000)))).watchedSince).toBe(by.now.wall + 60_000);
 });

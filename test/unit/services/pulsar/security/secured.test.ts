@@ -1,8 +1,10 @@
 /** A broker with TLS and tokens through its whole profile: from its files and its unit to its wants. */
+
 import { expect, it } from 'vitest';
 import { reveal } from '../../../../../src/host/reveal.ts';
 import { emptyState } from '../../../../../src/model/state.ts';
 import { byOwnToken } from '../../../../../src/services/pulsar/broker/token.ts';
+import { postureNote } from '../../../../../src/services/pulsar/security/observed.ts';
 import { unit } from '../../../../support/builders/broker.ts';
 import { closed, day, securedHost } from './host.ts';
 
@@ -79,7 +81,7 @@ it('does not take a process that is older than its settings for one that has the
     host.state = emptyState;
     host.process = unit({ startedAt: ((await host.files.changedAt(settingsPath)) ?? 0) + startedAt });
     await pass(closed);
-    return host.state.notes['broker.security']?.['runs'] !== undefined;
+    return postureNote('broker').read(host.state).runs !== undefined;
   };
   expect([await notedIf(-1_000), await notedIf(1_000)]).toEqual([false, true]);
 });

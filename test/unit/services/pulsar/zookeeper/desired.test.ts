@@ -1,12 +1,13 @@
 /** What a server's stage wants, from the first boot to a reboot without the store. */
+
 import { describe, expect, it } from 'vitest';
 import type { Facts } from '../../../../../src/model/facts.ts';
 import { known, unknown } from '../../../../../src/model/reading.ts';
 import { emptyState } from '../../../../../src/model/state.ts';
 import type { Want } from '../../../../../src/model/want.ts';
 import { zookeeperProfile } from '../../../../../src/services/pulsar/zookeeper/index.ts';
-import type { ZookeeperReport } from '../../../../../src/services/pulsar/zookeeper/members.ts';
 import type { Observed } from '../../../../../src/services/pulsar/zookeeper/observed.ts';
+import type { ZookeeperFields } from '../../../../support/builders/zookeeper.ts';
 import * as by from '../../../../support/builders/zookeeper.ts';
 import { answer, instant, list, member, record, voters } from '../../../../support/membership/build.ts';
 
@@ -286,7 +287,7 @@ describe('a running server', () => {
 
   it('adds a new server to its settings once that server joins the quorum, and keeps it', () => {
     const grown = known(by.formed({ slots: [1, 2, 3, 4].map((n) => by.slot(n)) }), at);
-    const knows = (fourth: Partial<ZookeeperReport>, second: Partial<ZookeeperReport> = {}): boolean => {
+    const knows = (fourth: ZookeeperFields, second: ZookeeperFields = {}): boolean => {
       const facts = by.facts(1, { roles: grown }, { 2: second });
       const services = { zookeeper: { ...by.told(4, fourth) } };
       const peers = [...facts.peers, answer(4, list([member(4)]), { services })];
@@ -305,7 +306,7 @@ describe('a running server', () => {
     const all = '1=10.0.0.1 2=10.0.0.2 3=10.0.0.3 4=10.0.0.4';
     const away = { serving: false, ensemble: null };
     const keeps = (
-      others: { readonly [number: number]: Partial<ZookeeperReport> | undefined },
+      others: { readonly [number: number]: ZookeeperFields | undefined },
       seen: Partial<Observed> = {},
       servers: readonly number[] = [1, 2, 3, 4],
       gone: readonly number[] = [],
@@ -450,8 +451,7 @@ describe('while the store is unreachable', () => {
   });
 
   it('a server waits where another one ran with its number: the slot may have passed on', () => {
-    const rival = (more: Partial<ZookeeperReport>) =>
-      words(by.facts(1, silent, { 2: { slot: 1, ...more } }), down);
+    const rival = (more: ZookeeperFields) => words(by.facts(1, silent, { 2: { slot: 1, ...more } }), down);
     expect(rival({})).toEqual([
       'wait barrier: the role store shows which host holds slot 1',
       'wait barrier: the role store is read',

@@ -1,5 +1,7 @@
 /** A group with more members than ZooKeeper servers. */
+
 import { describe, expect, it } from 'vitest';
+import { serviceReport } from '../../../../../src/cluster/reports/service.ts';
 import type { Facts } from '../../../../../src/model/facts.ts';
 import type { Member } from '../../../../../src/model/membership.ts';
 import { known } from '../../../../../src/model/reading.ts';
@@ -33,7 +35,7 @@ describe('a fourth member', () => {
     by.facts(4, { members: known(list([member(1), member(2, more), member(3), member(4)], 4), at) }, told);
   const verdicts = (seen: Facts) => evaluateAll(input, seen, blank).map((j) => `${j.check} ${j.outcome}`);
   const isToldSpare = (seen: Facts, observed: Observed = blank) =>
-    zookeeperProfile.publish(input, observed, seen)['spare'] === true;
+    serviceReport.decode(zookeeperProfile.publish(input, observed, seen)).spare;
 
   it('has nothing to do, passes its checks, and publishes why it has no server', () => {
     expect(wantsOf(fourth())).toEqual([]);

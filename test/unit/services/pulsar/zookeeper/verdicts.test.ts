@@ -1,12 +1,13 @@
 /** What is said of an ensemble that its agents saw at different moments, and of one server. */
+
 import { describe, expect, it } from 'vitest';
 import type { BaseFacts } from '../../../../../src/engine/profile/profile.ts';
 import { known, unknown } from '../../../../../src/model/reading.ts';
 import { evaluateAll } from '../../../../../src/services/pulsar/zookeeper/check.ts';
 import { zookeeperProfile } from '../../../../../src/services/pulsar/zookeeper/index.ts';
-import type { ZookeeperReport } from '../../../../../src/services/pulsar/zookeeper/members.ts';
 import type { Observed } from '../../../../../src/services/pulsar/zookeeper/observed.ts';
 import { evaluateDisk } from '../../../../../src/services/pulsar/zookeeper/verdicts.ts';
+import type { ZookeeperFields } from '../../../../support/builders/zookeeper.ts';
 import * as by from '../../../../support/builders/zookeeper.ts';
 import { answer, instant, list, record } from '../../../../support/membership/build.ts';
 
@@ -18,11 +19,11 @@ const verdicts = (facts: BaseFacts, observed: Observed): { readonly [check: stri
   );
 
 const peers = (
-  told: { readonly [number: number]: Partial<ZookeeperReport> | undefined },
+  told: { readonly [number: number]: ZookeeperFields | undefined },
   more: Partial<Observed> = {},
 ) => verdicts(by.facts(1, {}, told), by.observed(1, more));
 
-const down: Partial<ZookeeperReport> = { serving: false, mode: null, synced: null };
+const down: ZookeeperFields = { serving: false, mode: null, synced: null };
 
 describe('the ensemble', () => {
   it('is healthy when each serves, one leads, and the epoch is one', () => {
@@ -65,7 +66,7 @@ describe('the ensemble', () => {
 
   it('does not count a server that has a slot and never took part', () => {
     const four = known(by.formed({ slots: [1, 2, 3, 4].map((n) => by.slot(n)) }), at);
-    const judged = (fourth: Partial<ZookeeperReport>, told: Parameters<typeof by.facts>[2] = { 2: down }) => {
+    const judged = (fourth: ZookeeperFields, told: Parameters<typeof by.facts>[2] = { 2: down }) => {
       const facts = by.facts(1, { roles: four }, told);
       const services = { zookeeper: { ...by.told(4, fourth) } };
       return verdicts(

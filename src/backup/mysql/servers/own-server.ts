@@ -1,0 +1,90 @@
+/** Runs a private database server. Only this process can reach it, and it ends with this process, even after a crash. */
+
+import { dirname } from 'node:path';
+import { replaceFile } from '../../../host/files/atomic.ts';
+import { stat } from '../../../host/files/guarded.ts';
+import { runChild } from '../../../host/processes/child.ts';
+import { complaint } from '../../../host/processes/failed.ts';
+import type { Sql } from '../../../host/sql/port.ts';
+import { again, poll } from '../../../lib/poll.ts';
+import { OperatorError } from '../../../model/errors.ts';
+
+export interface OwnServer {
+  readonly socket: string;
+  /** Resolves when the server's process is gone. */
+  stop(): Promise<void>;
+  /** Resolves when the server has been shut down by a statement, or has died. */
+  readonly ended: Promise<void>;
+}
+
+export interface OwnServerInput {
+  /** The server's program and arguments, which must name `socket`. */
+  readonly argv: readonly string[];
+  readonly socket: string;
+  readonly sql: Sql;
+  readonly signal: AbortSignal;
+  /** Default: `startMs`. */
+  readonly limitMs?: number | undefined;
+  /** Builds the error that the operator sees when the server does not start. */
+  readonly failed?: (why: string) => OperatorError;
+}
+
+/** The kernel's limit for the path of a socket, bytes. */
+const maxSocket = 107;
+/** Start timeout, ms. The server may have to run crash recovery. */
+export const startMs = 600_000;
+const pollMs = 100;
+
+/**
+ * A command prefix that runs a program as the directory's owner. If the program changed its user itself, the kernel would
+ * clear its parent-death signal.
+ */
+export const asOwnerOf = async (directory: string): Promise<readonly string[]> => {
+  const { uid, gid } = await stat(directory);
+  const user = uid === 0 ? [] : [`--reuid=${uid}`, `--regid=${gid}`, '--clear-groups'];
+  return ['setpriv', ...user, '--pdeathsig=KILL', '--'];
+};
+
+const unusableBackup = (why: string) =>
+  new OperatorError('failed', `no server starts on the restored data: ${why}`, 'use another backup');
+
+/** Resolves when the server answers a query. */
+export const startOwnServer = async (input: OwnServerInput): Promise<OwnServer> => {
+  const { argv, socket, sql, signal, failed = unusableBackup } = input;
+  if (Buffer.byteLength(socket) > maxSocket)
+    throw new OperatorError('usage', `${socket} is too long for a socket`, 'name a shorter directory');
+  const own = new AbortController();
+  const limits = { signal: own.signal, deadlineMs: Number.POSITIVE_INFINITY };
+  let end: string | undefined;
+  const ended = runChild(argv, limits).then(
+    (result) => {
+      end = complaint(result);
+    },
+    () => {
+      end = 'it was stopped';
+    },
+  );
+  const stop = async (): Promise<void> => {
+    own.abort(new Error('it has done its work'));
+    await ended;
+  };
+  const answers = () =>
+    sql.query({ socket }, [['SELECT 1']], { signal, deadlineMs: 5_000 }).then(
+      () => true,
+      () => false,
+    );
+  return poll({ everyMs: pollMs, withinMs: input.limitMs ?? startMs }, async (isOver) => {
+    if (await answers()) return { socket, stop, ended };
+    if (!signal.aborted && end === undefined && !isOver()) return again;
+    const why = end ?? 'it does not answer';
+    await stop();
+    signal.throwIfAborted();
+    throw failed(why);
+  });
+};
+
+/** Writes a file for such a server. It runs as the owner of the directory, whom root's umask would lock out. */
+export const writeForServer = async (path: string, text: string): Promise<void> => {
+  const { uid, gid } = await stat(dirname(path));
+  await replaceFile(path, text, { mode: 0o640, uid, gid });
+};

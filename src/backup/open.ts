@@ -1,0 +1,50 @@
+/** Chooses the service that a backup command is about, and the implementation for it. */
+
+import { openAgent } from '../daemon/wiring/open.ts';
+import type { BoundService } from '../engine/profile/bind.ts';
+import { didYouMean } from '../lib/suggest.ts';
+import { OperatorError } from '../model/errors.ts';
+import type { BackupOptions, Backups } from './backups.ts';
+
+type Candidate = Pick<BoundService, 'name' | 'backup' | 'repository'>;
+
+/** Undefined if no service has backups, and none was named. */
+export const chooseService = (
+  services: readonly Candidate[],
+  wanted: string | undefined,
+): Candidate | undefined => {
+  const backed = services.filter(({ backup, repository }) => (backup ?? repository) !== undefined);
+  const names = backed.map(({ name }) => name);
+  // MySQL's timers name no service.
+  const found = backed.find(({ name, backup }) =>
+    wanted === undefined ? backup !== undefined : name === wanted,
+  );
+  if (found !== undefined) return found;
+  if (wanted === undefined && backed.length < 2) return backed[0];
+  if (wanted === undefined)
+    throw new OperatorError(
+      'usage',
+      `several services have backups: ${names.join(', ')}`,
+      'name one: --service NAME',
+    );
+  throw new OperatorError(
+    'usage',
+    `no service "${wanted}" of this host has backups${didYouMean(wanted, names)}`,
+    names.length === 0 ? 'set backup: { target: … } in its options' : `name one of ${names.join(', ')}`,
+  );
+};
+
+/** Without any service that has backups, the verbs say what the configuration lacks. */
+export const openBackups = async (options: BackupOptions, wanted: string | undefined): Promise<Backups> => {
+  const mysql = async () => (await import('./mysql/index.ts')).mysqlBackups(options);
+  const opened = await openAgent({ paths: options.paths, env: options.env });
+  // An assembly may ask the cloud, and MySQL's verbs make their own.
+  const hasPostgresql = Object.values(opened.agent.config.services).some(
+    ({ profile }) => profile === 'postgresql',
+  );
+  if (wanted === undefined && !hasPostgresql) return mysql();
+  const { services } = await opened.agent.assembly(options.signal);
+  const { name = '', repository } = chooseService(services, wanted) ?? {};
+  if (repository === undefined) return mysql();
+  return (await import('./pgbackrest/index.ts')).pgbackrestBackups(options, opened, name, repository);
+};

@@ -1,0 +1,105 @@
+/** Backups of PostgreSQL, which pgBackRest makes. */
+
+import { OperatorError } from '../../model/errors.ts';
+import { UsageError } from '../../model/usage-error.ts';
+import type { BackupOptions, Backups, Rewinding, RewindRequest } from '../backups.ts';
+import { shown } from '../backups.ts';
+import { takenText } from '../report/backup.ts';
+import { clusterRewindText, serviceRewindText } from '../report/rewind.ts';
+import { archive, backUp, listStored, tryRepository } from './jobs/backup.ts';
+import { backUpMember } from './jobs/backup-member.ts';
+import { beginFrom } from './jobs/begin.ts';
+import type { OpenRepository } from './jobs/open.ts';
+import { openRepository } from './jobs/open.ts';
+import { restoreInto, verifyIfDue, verifyRepositoryBackup } from './jobs/restore.ts';
+import { isRewound, orderRewind, planRewind } from './jobs/rewind.ts';
+import { orderClusterRewind, planClusterRewind } from './jobs/rewind-cluster.ts';
+import { copyText, readText, storedText } from './text.ts';
+
+const doneText = (name: string, kept: string): string =>
+  `${name} is rewound; once you no longer need the old data, run rm -r ${kept}`;
+
+const clusterRewinding = async (
+  options: BackupOptions,
+  open: OpenRepository,
+  request: RewindRequest,
+): Promise<Rewinding> => {
+  const plan = await planClusterRewind(options, open, request);
+  return {
+    plan,
+    text: clusterRewindText(plan),
+    doneText: `${doneText(plan.cluster, plan.kept)} on each host`,
+    order: (by) => orderClusterRewind(options, open, { ...request, plan, by }),
+    end: plan,
+  };
+};
+
+const serverRewinding = async (open: OpenRepository, request: RewindRequest): Promise<Rewinding> => {
+  const plan = await planRewind(open, request);
+  return {
+    plan,
+    text: serviceRewindText(plan),
+    doneText: doneText(plan.service, plan.kept),
+    order: () => orderRewind(open, request),
+    end: () => isRewound(open),
+    backUp: () => backUp(open, 'due'),
+  };
+};
+
+export const pgbackrestBackups = async (...given: Parameters<typeof openRepository>): Promise<Backups> => {
+  const [options] = given;
+  const open = await openRepository(...given);
+  const { isShared } = open.repository;
+  return {
+    async now({ isDue, incremental, here, unencrypted, doing }) {
+      if (unencrypted)
+        throw new UsageError(
+          "a repository's encryption cannot change: leave out --unencrypted, and set a new backup.name",
+        );
+      const byHand = incremental ? 'incr' : 'full';
+      const wanted = isDue ? 'due' : byHand;
+      return shown(
+        await (isShared ? backUpMember(open, { wanted, here }, doing) : backUp(open, wanted)),
+        takenText,
+      );
+    },
+
+    logs: async () =>
+      shown(await archive(open), ({ target }, style) => style.good(`the WAL up to now is in ${target}`)),
+
+    list: async () => shown(await listStored(open), (report, style) => storedText(report, Date.now(), style)),
+
+    verify: async ({ isDue, scratch, ...request }) =>
+      shown(
+        await (isDue ? verifyIfDue(open, request.doing) : verifyRepositoryBackup(open, request, scratch)),
+        readText,
+      ),
+
+    async restore({ to, into, isDry, ...request }) {
+      if (typeof to === 'object' && 'gtid' in to)
+        throw new UsageError(
+          "PostgreSQL has no GTIDs: write --to latest, or --to '2026-12-24 08:15:00' (UTC)",
+        );
+      return shown(await restoreInto(open, { ...request, to }, into, isDry), copyText);
+    },
+
+    async restoreTables() {
+      throw new OperatorError(
+        'config',
+        `--table is for MySQL and MariaDB, and ${open.service} is PostgreSQL`,
+        'restore beside it, and take the table with the pg_dump that it prints: agent restore --into DIR',
+      );
+    },
+
+    begin: ({ which, ...request }) => beginFrom(open, { ...request, begin: which }),
+
+    async join() {
+      throw new UsageError('--join is for the agent of MySQL or MariaDB: leave it out');
+    },
+
+    planRewind: (request) =>
+      isShared ? clusterRewinding(options, open, request) : serverRewinding(open, request),
+
+    probe: async () => ({ found: await tryRepository(open), obstacles: [] }),
+  };
+};

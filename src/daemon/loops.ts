@@ -1,0 +1,86 @@
+/** All that the daemon does again and again, by name. A loop that fails ends the daemon. */
+
+import type { StatusBoard } from '../engine/cycle/snapshot.ts';
+import type { Guard } from '../failover/guard/guard.ts';
+import type { Log } from '../model/log.ts';
+import type { RunningAgent } from './agent.ts';
+import type { Alerts } from './alerts/alerts.ts';
+import type { DepartureDeps } from './departure.ts';
+import { watchDeparture } from './departure.ts';
+import type { Loop } from './loop.ts';
+import type { Notices } from './operations/notices.ts';
+import type { TerminationSwitchover } from './operations/switchover-on-termination.ts';
+import type { Upgrade } from './operations/upgrade.ts';
+import type { PrimaryWatchDeps } from './primary-watch.ts';
+import { watchPrimary } from './primary-watch.ts';
+import type { VolumeWatch } from './volumes/watch.ts';
+
+type Loops = { readonly [name: string]: (signal: AbortSignal) => Promise<void> | undefined };
+
+export interface LoopParts extends DepartureDeps, Pick<PrimaryWatchDeps, 'proofs'> {
+  readonly log: Log;
+  readonly agent: RunningAgent;
+  readonly board: StatusBoard;
+  readonly cycles: Loop;
+  readonly guard: Guard;
+  readonly ticks: (signal: AbortSignal) => undefined;
+  readonly upgrade: Upgrade;
+  readonly alerts: Alerts;
+  readonly volumes?: VolumeWatch;
+  readonly notices: Notices;
+  readonly termination: TerminationSwitchover;
+}
+
+/** Runs until the signal has aborted, and the last cycle has ended. `stopping` is called then. */
+export const runLoops = async (
+  parts: LoopParts,
+  signal: AbortSignal,
+  stopping: () => void,
+): Promise<void> => {
+  const { log, agent, board, cycles, guard, upgrade, alerts, volumes, notices, termination } = parts;
+  const start = (loops: Loops, until: AbortSignal): Promise<unknown> =>
+    Promise.all(
+      Object.entries(loops).map(([loop, run]) =>
+        run(until)?.catch((err: unknown) => {
+          log.error({ err, loop }, `the daemon's loop for ${loop} has failed`);
+          throw err;
+        }),
+      ),
+    );
+  const [afterCycles, afterGuard] = [new AbortController(), new AbortController()];
+  const { writeProbe, leaseChecks, renewals, writableWatch } = guard.begin();
+
+  void start({ "systemd's watchdog": parts.ticks }, afterGuard.signal);
+  // The server stays guarded while the last cycle ends.
+  const guarding = start(
+    {
+      'the write probe': writeProbe,
+      'checks of the lease': leaseChecks,
+      'renewals of the lease': renewals,
+      'a server that becomes writable': writableWatch,
+    },
+    afterCycles.signal,
+  );
+  // Nothing waits for these to end.
+  void start(
+    {
+      "an upgrade's switchover": (until) => upgrade.watch(board, until),
+      notifications: (until) => alerts.run(until),
+      "the primary's silence": (until) => watchPrimary(parts, until),
+      'growing volumes': (until) => volumes?.run(until),
+      'departure from the group': (until) => watchDeparture(parts, until),
+      "the cloud's notices": (until) =>
+        notices.watch(() => agent.facts && termination.check(agent.facts), until),
+    },
+    signal,
+  );
+  try {
+    await start({ cycles: (until) => cycles.run(until) }, signal);
+  } finally {
+    stopping();
+    afterCycles.abort();
+    await guarding;
+    await guard.end();
+    afterGuard.abort();
+  }
+};

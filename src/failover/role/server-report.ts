@@ -1,0 +1,99 @@
+/** What an agent publishes about its database server, on which the other agents base their decisions. Pure. */
+
+import * as z from 'zod';
+import { serviceReport } from '../../cluster/reports/service.ts';
+import { field } from '../../model/fields.ts';
+import type { PeerAnswer, PeerStatus } from '../../model/peer.ts';
+import { peerStatus } from '../../model/peer.ts';
+import type { ReportOf, ServiceReports } from '../../model/report.ts';
+import { declareReport } from '../../model/report.ts';
+import { durabilityShape } from '../lossless/report.ts';
+export const serverReport = declareReport('A replicated database server', {
+  dialect: field.text('mariadb, mysql or postgresql'),
+  version: serviceReport.fields.version,
+  server: field.text('the identity of its data; absent without a data directory of this cluster'),
+  adopted: field.flag('its data was adopted, or restored from a backup'),
+  blank: field.boolean('it has no transactions'),
+  readOnly: field.boolean('absent if the server does not answer'),
+  executed: field.text('the position that it has applied'),
+  received: field.text('whether what it has received is applied, pending or unknown'),
+  replicatesFrom: field.text('the address of its source'),
+  streams: field.flag('its receiver is connected'),
+  lagSeconds: field.number('absent where replication does not run'),
+  halted: field.text(
+    '`broken` if replication needs new data or a repair by hand, `stopped` for any other stop',
+  ),
+  backlog: z
+    .object({
+      gtids: z.string(),
+      transactionsLeft: z.number(),
+      secondsLeft: z.number(),
+      stillSeconds: z.number(),
+    })
+    .partial()
+    .describe(
+      'what its applier has left once nothing more arrives, with an estimate or for how long it has stood still',
+    ),
+  durability: durabilityShape.describe(
+    'its part in durable commits (docs/durability.md); absent if it does not answer',
+  ),
+  port: field.number('the port of the server'),
+  elects: z
+    .enum(['first', 'backstop'])
+    .describe('whether the agents elect at once, or after Orchestrator; absent if this agent takes no part'),
+  down: field.flag("the server's unit does not run"),
+  starts: field.flag('it is down, and has been started again'),
+  full: field.flag('the server has no connection left for its agent'),
+  held: field.flag('it is read-only, and an operator wants that'),
+  leased: field.flag('it is read-only, and has the lease on which it would become writable'),
+  passive: field.text('why it acknowledges no commit, and is promoted only by an operator'),
+  lacks: field.list('what the data or the primary has, and this server cannot offer; it is promoted last'),
+  differs: field.list("the settings whose effective values are not the primary's"),
+  delaySeconds: field.number('how far it stays behind the primary on purpose'),
+  delayedSince: field.number('when it became the delayed replica, Unix ms'),
+  declined: field.text('the id of the switchover that this host has given up'),
+  blockers: z
+    .object({ id: z.string(), found: z.array(z.string()), behind: z.boolean().optional() })
+    .describe(
+      'its answer to the inquiry `id` before a switchover: the clients in the way, and whether it is too far behind',
+    ),
+  dataBytes: field.number('the size of a copy of its data, once that is measured'),
+  awaitsData: field.flag(
+    'it has no server and an empty data directory, which is filled once there is a primary',
+  ),
+  restoring: field.text('for people: how far the restore with which the cluster begins has come'),
+  rebuilds: field.flag('it is about to get new data, or is getting it'),
+  rejoins: field.flag('it is a former primary that repairs itself, and needs no operator'),
+  tlsUnset: field.flag('it has no TLS, and its configuration makes no choice'),
+  hasSource: field.flag('its configuration has the option `source`'),
+  source: z
+    .object({
+      host: z.string(),
+      lagSeconds: z.number().exactOptional(),
+      seenAt: z.number().exactOptional(),
+      missing: z.number().exactOptional(),
+    })
+    .describe(
+      "on a standby's primary: its source, its lag, when that last answered, and how many transactions were missing then",
+    ),
+});
+
+export type ServerReport = ReportOf<typeof serverReport>;
+
+/** What a peer reports about its server now. Nothing, if its status is stale. */
+export const freshServer = (
+  input: { readonly peers: readonly PeerAnswer[]; readonly service: string },
+  instance: string | undefined,
+): ServerReport => serverReport.fresh(peerStatus(input, instance), input.service);
+
+/** Finds the service that has a primary: the one that publishes a server identity. */
+export const serviceOf = (status: Pick<PeerStatus, 'services'>): string | undefined =>
+  Object.keys(status.services).find((name) => serverReport.anyAge(status, name).server !== undefined);
+
+/** What a host publishes about the server of that service, however old. */
+export const serverIn = (services: ServiceReports = {}): ServerReport =>
+  serverReport.anyAge({ services }, serviceOf({ services }) ?? '');
+
+/** The replication lag of a host's server, s. Infinite if its replication does not run. */
+export const lagOf = (services: ServiceReports): number =>
+  serverIn(services).lagSeconds ?? Number.POSITIVE_INFINITY;

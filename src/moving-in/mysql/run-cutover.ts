@@ -1,0 +1,181 @@
+/** The jobs of `agent cutover`: what each requires, and what it reports. */
+
+import { join } from 'node:path';
+import type { BackupOptions } from '../../backup/backups.ts';
+import { replaceFile } from '../../host/files/atomic.ts';
+import { readFile, rm } from '../../host/files/guarded.ts';
+import { withSession } from '../../host/sql/mysql2.ts';
+import { parseJson } from '../../lib/json.ts';
+import { OperatorError } from '../../model/errors.ts';
+import type { Overview } from '../../model/overview.ts';
+import { reloadAgent } from '../../model/remedies.ts';
+import type { Objection } from '../../model/switchover.ts';
+import { runsEvents } from '../../services/mysql/contents/scheduler.ts';
+import type { ServerState } from '../../services/mysql/observed.ts';
+import { bareName, sortDifferences } from '../accept.ts';
+import type { Comparison, CutoverReport } from '../report.ts';
+import { privilegedWriters, readAccounts } from './accounts.ts';
+import { compare, compareVariables, type Pair } from './compare.ts';
+import { cutOver, demote, eventNotes, untilArrived, untilSuccessorReady } from './cutover.ts';
+import { goneObjections, stallObjections } from './objections.ts';
+import { openSides, reachSource, type Sides } from './open.ts';
+import { variablesOn } from './variables.ts';
+import { wayBackTo } from './way-back.ts';
+
+export interface CutoverOptions extends BackupOptions {
+  readonly action: CutoverReport['action'];
+  readonly goes: boolean;
+  readonly isGone: boolean;
+  readonly skipsCheck: boolean;
+  /** The names of differences, besides those of `source.accept`. */
+  readonly accepts: readonly string[];
+  readonly waitMs: number;
+  readonly overview: Overview;
+  readonly doing: (line: string) => void;
+}
+
+type Job = (
+  options: CutoverOptions,
+  sides: Sides,
+  own: ServerState,
+) => Promise<Omit<CutoverReport, 'schema' | 'action'>>;
+
+const comparisonFile = ({ paths }: BackupOptions): string => join(paths.state, 'comparison.json');
+
+const pairOf = (sides: Sides, source: Pair['source']): Pair => ({
+  dialect: sides.dialect,
+  source,
+  own: { socket: sides.options.socket },
+  runsEvents: runsEvents(sides.dialect.name, sides.configured('event_scheduler')),
+  signal: sides.ctx.signal,
+});
+
+const judged = (
+  found: Comparison,
+  { accepts }: CutoverOptions,
+  { source }: Sides,
+  { origin }: ServerState,
+): Comparison => ({
+  ...found,
+  ...sortDifferences(found.differences, [...accepts, ...(source.accept ?? [])], origin?.defaults),
+});
+
+const check: Job = async (options, sides, own) => {
+  if (own.standby === undefined)
+    throw new OperatorError('refused', 'this cluster is writable', 'run it on the primary of the standby');
+  const { endpoint } = await reachSource(sides, own.standby.link?.host);
+  const found = await compare(pairOf(sides, endpoint), options.doing);
+  await replaceFile(comparisonFile(options), JSON.stringify(found), { mode: 0o600, uid: 0, gid: 0 });
+  return { result: 'done', comparison: judged(found, options, sides, own) };
+};
+
+/** Variables are compared anew, so a setting that was added needs no second reading of all tables. */
+const lastComparison = async (options: CutoverOptions, sides: Sides, source: Pair['source'] | undefined) => {
+  const saved = parseJson(await readFile(comparisonFile(options), 'utf8').catch(() => '')) as
+    | Comparison
+    | undefined;
+  if (saved === undefined || source === undefined || options.skipsCheck) return saved;
+  const others = saved.differences.filter(({ kind }) => kind !== 'variable');
+  return { ...saved, differences: [...(await compareVariables(pairOf(sides, source))), ...others] };
+};
+
+const comparisonObjections = (comparison: Comparison | undefined): readonly Objection[] => {
+  if (comparison === undefined)
+    return [
+      {
+        because: 'the tables were not compared on this host',
+        remedy: 'run agent cutover --check; or accept that with --skip-check',
+      },
+    ];
+  const flags = comparison.differences.map(({ name }) => `--accept '${bareName(name)}'`).join(' ');
+  return flags === ''
+    ? []
+    : [
+        {
+          because: 'the last comparison found differences',
+          remedy: `remove them, and run agent cutover --check; or add ${flags}`,
+        },
+      ];
+};
+
+/** What a cutover needs to know of a source that is no hostkeel cluster. */
+const askPlainSource = ({ dialect, ctx }: Sides, source: Pair['source']) =>
+  withSession(source, ctx.signal, async (session) => {
+    const variables = await variablesOn(session);
+    const bindsAll = variables.get('super_read_only') === 'ON';
+    const writers = bindsAll ? [] : privilegedWriters(await readAccounts(session, dialect.name));
+    return { writers, version: variables.get('version') ?? '', isAurora: variables.has('aurora_version') };
+  });
+
+const fromLiveSource: Job = async (options, sides, own) => {
+  const { standby, offersTls = false } = own;
+  if (standby === undefined) return { result: 'unchanged' };
+  // A source that does not answer is among the reasons below.
+  const source = (await reachSource(sides, standby.link?.host).catch(() => undefined))?.endpoint;
+  const found = await lastComparison(options, sides, source);
+  const plain = standby.ownAccounts && source !== undefined ? await askPlainSource(sides, source) : undefined;
+  const { writers = [], version = '', isAurora = false } = plain ?? {};
+  const comparison = found && judged(found, options, sides, own);
+  const about = { comparison, ...(writers.length > 0 && { privilegedWriters: writers }) };
+  const unequal = options.skipsCheck ? [] : comparisonObjections(comparison);
+  const waitMs = unequal.length > 0 ? 0 : options.waitMs;
+  const reasons = [...unequal, ...(await untilArrived(sides, waitMs, options.doing, writers.length > 0))];
+  if (reasons.length > 0) return { result: 'refused', reasons, ...about };
+  if (!options.goes) return { result: 'planned', ...about };
+  const notes = plain && source ? await eventNotes(sides, source) : [];
+  const position = await cutOver(sides, standby.table, false, notes);
+  const wayBack = wayBackTo({
+    ...{ dialect: sides.dialect.name, port: sides.options.port, offersTls, position, version, isAurora },
+    address: options.overview.members.find(({ self }) => self)?.address ?? '',
+    username: sides.endpoints[0]?.credential.username ?? '',
+  });
+  return { result: 'done', ...about, position, ...(standby.ownAccounts && { wayBack }) };
+};
+
+const fromLostSource: Job = async ({ goes, overview: { source } }, sides, own) => {
+  const { standby, executed } = own;
+  if (standby === undefined) return { result: 'unchanged' };
+  const reasons = [...stallObjections(own), ...goneObjections(await sides.survey())];
+  if (reasons.length > 0) return { result: 'refused', reasons };
+  const givenUp = {
+    seenAt: source?.seenAt,
+    missing: source?.missing,
+    applierError: standby.link?.applierError || undefined,
+  };
+  return goes
+    ? { result: 'done', givenUp, position: await cutOver(sides, standby.table, true) }
+    : { result: 'planned', givenUp, position: executed };
+};
+
+const toStandby: Job = async ({ goes, overview }, sides, own) => {
+  if (own.standby !== undefined || own.identity === undefined) return { result: 'unchanged' };
+  const reasons = [
+    ...stallObjections(own),
+    ...(await untilSuccessorReady(sides, own.executed)),
+    // An older agent would make its server writable after a failover, and so would Orchestrator.
+    ...(overview.withoutSource ?? ['this host']).map((name) => ({
+      because: `the agent of ${name} does not report the option source`,
+      remedy: `set it there, and run ${reloadAgent}`,
+    })),
+  ];
+  if (reasons.length > 0) return { result: 'refused', reasons };
+  if (goes) await demote(sides, own.identity);
+  return { result: goes ? 'done' : 'planned' };
+};
+
+export const runCutover = async (options: CutoverOptions): Promise<CutoverReport> => {
+  const { action, overview, isGone } = options;
+  const sides = await openSides(options);
+  const own = await sides.server();
+  const primary = overview.members.find((member) => member.primary);
+  if (own.readOnly || !primary?.self)
+    throw new OperatorError(
+      'refused',
+      'this host is not the active primary',
+      primary && !primary.self ? `run it on ${primary.name}` : 'agent status',
+    );
+  const job = { check, demote: toStandby, cutover: isGone ? fromLostSource : fromLiveSource }[action];
+  const report = await job(options, sides, own);
+  if (action !== 'check' && report.result === 'done') await rm(comparisonFile(options), { force: true });
+  return { schema: 'hostkeel/cutover/1', action, ...report };
+};

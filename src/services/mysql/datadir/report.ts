@@ -1,0 +1,27 @@
+/** What a member publishes for those that get their data from it, and for those that keep binary logs for it. Pure. */
+
+import type { ServerReport } from '../../../failover/role/server-report.ts';
+import { serverReport } from '../../../failover/role/server-report.ts';
+import { field } from '../../../model/fields.ts';
+import type { PeerStatus } from '../../../model/peer.ts';
+import type { ReportOf } from '../../../model/report.ts';
+import { declareReport } from '../../../model/report.ts';
+export const copiesReport = declareReport("Copies of a MySQL or MariaDB server's data", {
+  givesCopies: field.boolean('it can be a donor; absent in 0.1.0, which neither gives nor takes copies'),
+  noCopies: field.text('why it cannot'),
+  lacksSince: field.number(
+    'while it joins from a backup: when that began, Unix ms; it needs the binary logs since then',
+  ),
+  watchedSince: field.number('since when its agent has watched the server without a break, Unix ms'),
+});
+
+/** All that is asked of a donor. */
+export type DonorReport = ServerReport & ReportOf<typeof copiesReport>;
+
+export const donorReportOf = (
+  status: Pick<PeerStatus, 'services'> | undefined,
+  service: string,
+): DonorReport => ({
+  ...serverReport.anyAge(status, service),
+  ...copiesReport.anyAge(status, service),
+});

@@ -1,0 +1,62 @@
+/** What the agent notes about its PostgreSQL server, besides its role. Pure. */
+
+import { field } from '../../model/fields.ts';
+import { declareNote } from '../../model/note.ts';
+export const loginNote = declareNote('<service>.login', "The login of PostgreSQL's application was set up", {
+  data: field.text('the id of the data in which it was'),
+  database: field.text('its database'),
+  user: field.text('its user'),
+  tag: field.text("the password's tag"),
+  form: field.number("which of the password's normal forms was set"),
+  at: field.number('when, Unix ms'),
+});
+
+export const acceptedNote = declareNote(
+  '<service>.accepted',
+  "The settings that PostgreSQL's program has read",
+  {
+    tried: field.text('the hash of those that are being tried'),
+    hash: field.text('the hash of those that it has accepted'),
+  },
+);
+
+export const reloadedNote = declareNote('<service>.reloaded', 'The last reload of the server', {
+  hash: field.text('of its settings and certificates'),
+});
+
+export const signalledNote = declareNote(
+  '<service>.signalled',
+  'The last reload of a server that took no connections yet',
+  {
+    signalled: field.text("the hash of its role's settings, and systemd's id of its start"),
+  },
+);
+
+export const replicatorNote = declareNote(
+  '<service>.replicator',
+  "The password of replication's role was set",
+  {
+    set: field.text("its tag, and systemd's id of the server's start"),
+  },
+);
+
+export const fillNote = declareNote('<service>.fill', "Attempts to copy or rewind a member's data", {
+  server: field.text('the identity of the new data'),
+  tries: field.number('how many were begun'),
+  at: field.number('when the last was, Unix ms'),
+  from: field.text('for people: where it takes the data'),
+});
+
+export const repositoryNote = declareNote('<service>.backupRepository', 'Where backups go', {
+  location: field.text('of the repository'),
+});
+
+export const backupTurnNote = declareNote(
+  '<service>.backupStarted',
+  'The turn for a backup on which this member has acted',
+  {
+    epoch: field.number('of the primary'),
+    by: field.text('the instance whose turn it is'),
+    location: field.text('of the repository'),
+  },
+);
