@@ -12,7 +12,7 @@ import { agent, sentenceOf, sql, until, untilAnswered } from './look.ts';
 
 export const sourceLogin = { username: 'mover', password: 'S3cret-source-\'"\\-77' } as const;
 
-/** As in docs/source.md: RDS's master user can grant all of it. */
+/** As in docs/mysql/source.md: RDS's master user can grant all of it. */
 export const sourceAccount = (server: ServerName): string =>
   `CREATE USER mover IDENTIFIED BY 'S3cret-source-''"\\\\-77';
   GRANT SELECT, SHOW VIEW, TRIGGER, EVENT, LOCK TABLES, REPLICATION SLAVE, REPLICATION CLIENT

@@ -1,4 +1,4 @@
-/** `npm run trial`: the start page, a live drill and a restore in the caller's AWS account (docs/start-trial.md). */
+/** `npm run trial`: the start page, a live drill and a restore in the caller's AWS account (docs/mysql/trial.md). */
 import { randomBytes } from 'node:crypto';
 import { existsSync, rmSync } from 'node:fs';
 import { createInterface } from 'node:readline';
@@ -18,7 +18,7 @@ const offer = ({
   account,
   region,
 }: Trial): string => `This makes the cluster ${name} in ${region} of account ${account}:
-a machine image, a VPC with endpoints, three hosts, a load balancer and a bucket. It follows docs/start.md,
+a machine image, a VPC with endpoints, three hosts, a load balancer and a bucket. It follows docs/mysql/start.md,
 runs a live drill and a restore, and removes everything again, also after a failure or Ctrl-C.
 
 It takes about an hour and costs about 1 US dollar: 0.70 an hour with the default r7i.large. Both are estimates.
@@ -65,7 +65,7 @@ const newTrial = async (region: string, isAgreed: boolean): Promise<Trial> => {
   for (const tool of ['aws', 'packer', 'terraform tofu', 'git', 'curl', 'ssh', 'ssh-keygen'])
     await ask(
       `for tool in ${tool}; do type -P $tool && exit; done`,
-      `Install ${tool.replace(' ', ' or ')}: docs/start.md says what you need.`,
+      `Install ${tool.replace(' ', ' or ')}: docs/terraform.md says what you need.`,
     );
   const file = 'packer/examples/user-data.yaml';
   const added = additionsIn(await ask(`git show HEAD:${file}`, 'Run it in a git checkout of hostkeel.'));

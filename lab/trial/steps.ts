@@ -29,7 +29,7 @@ export const runSteps = async (trial: Trial, report: Report, signal: AbortSignal
     return false;
   };
   const page = (number: number, how = type): Promise<boolean> => {
-    const { title, commands } = stepOf('start', `${number}. `);
+    const { title, commands } = stepOf('mysql/start', `${number}. `);
     return step(title, () => how(commands));
   };
   canGoOn = await step('Versions', () =>

@@ -14,7 +14,7 @@ export interface Watch {
   stop(): Promise<Verdict>;
 }
 
-/** The login of Orchestrator's API when the secret has none of its own (docs/orchestrator.md). */
+/** The login of Orchestrator's API when the secret has none of its own (docs/mysql/orchestrator.md). */
 export const apiLogin = (): string =>
   `hostkeel:${createHmac('sha256', secrets.orchestrator).update('orchestrator-api').digest('hex')}`;
 

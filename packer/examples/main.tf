@@ -1,4 +1,4 @@
-# A MySQL or PostgreSQL cluster of three, with all that it needs in an empty account. docs/start.md goes through it.
+# A MySQL or PostgreSQL cluster of three, with all that it needs in an empty account. The start pages in docs/ go through it.
 # The region and the credentials come from the environment, as for the AWS CLI.
 
 locals {

@@ -7,7 +7,7 @@ import { sections } from './schema.ts';
 import { isProcfile } from './source.ts';
 
 const rewrite = (): string =>
-  `describe each program as "services: { NAME: { profile: service, options: { command: … } } }"; ${docPage('procfile')} translates the keys`;
+  `describe each program as "services: { NAME: { profile: service, options: { command: … } } }"; ${docPage('services/procfile')} translates the keys`;
 
 const recognized = (
   path: string,

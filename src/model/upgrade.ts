@@ -1,4 +1,4 @@
-/** The types of a server upgrade: the operator's order, each host's steps, and the report (docs/upgrades.md). */
+/** The types of a server upgrade: the operator's order, each host's steps, and the report (docs/mysql/upgrades.md). */
 import { stateDirectory } from './places.ts';
 
 /** `upgrade` leaves the old primary on the old version. `finish` upgrades every host. */

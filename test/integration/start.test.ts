@@ -1,6 +1,6 @@
 /**
  * The start pages, followed against the emulated AWS, and what people do to such a cluster. Each test builds on the one before.
- * The end of docs/start.md says what cannot be followed.
+ * The end of docs/terraform.md says what cannot be followed.
  */
 
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -41,10 +41,10 @@ const notRun = (...commands: string[]): string =>
   commands.map((command) => `not run: ssh -F ssh.conf HOST sudo agent ${command}\n`).join('');
 
 describe('MySQL', { timeout }, () => {
-  const step = (title: string, input?: string) => follow(reader, 'start', title, input);
+  const step = (title: string, input?: string) => follow(reader, 'mysql/start', title, input);
 
   it('the page leads from an empty account to hosts that have all they need', async () => {
-    expect(stepsOfPage('start')).toHaveLength(9);
+    expect(stepsOfPage('mysql/start')).toHaveLength(9);
     for (const title of ['What you need', '1.', '2.', '3.', '4.']) await step(title);
     await reader.type('terraform fmt -check -diff -recursive');
     expect(await booted('orders')).toEqual(['/var/lib/mysql /dev/sdf']);
@@ -265,8 +265,8 @@ it("Terraform plans Pulsar's example", { timeout }, async () => {
 it(
   'the page for Pulsar leads to hosts that have all they need, and back',
   async () => {
-    const step = (title: string, input?: string) => follow(reader, 'start-pulsar', title, input);
-    expect(stepsOfPage('start-pulsar')).toHaveLength(7);
+    const step = (title: string, input?: string) => follow(reader, 'pulsar/start', title, input);
+    expect(stepsOfPage('pulsar/start')).toHaveLength(7);
     await reader.stop();
     reader = await startReader();
     const before = await inventory(reader);

@@ -1,4 +1,4 @@
-# A Pulsar cluster of three, with all that it needs in an empty account. docs/start-pulsar.md goes through it.
+# A Pulsar cluster of three, with all that it needs in an empty account. docs/pulsar/start.md goes through it.
 # The region and the credentials come from the environment, as for the AWS CLI.
 
 module "network" {

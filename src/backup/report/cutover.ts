@@ -94,7 +94,7 @@ const wayBackLines = ({ wayBack, givenUp }: CutoverReport): readonly string[] =>
   return [
     "To replicate back, run on the former source, with the password of the secret's key source:",
     ...wayBack.statements.map((statement) => `  ${statement};`),
-    `On RDS, set replicate-wild-ignore-table to hostkeel.% instead, and run (${docPage('source')}):`,
+    `On RDS, set replicate-wild-ignore-table to hostkeel.% instead, and run (${docPage('mysql/source')}):`,
     ...wayBack.rds.map((statement) => `  ${statement};`),
   ];
 };

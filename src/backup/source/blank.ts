@@ -66,7 +66,7 @@ const setZone = async ({ configured, dialect }: Sides, own: Session): Promise<vo
     throw new OperatorError(
       'refused',
       `default_time_zone is ${zone}, which the source's time zone tables lack: correct it, or run there ${tool} /usr/share/zoneinfo | ${client} mysql`,
-      `see ${docPage('source')}`,
+      `see ${docPage('mysql/source')}`,
     );
   });
 };
@@ -88,7 +88,7 @@ const refusal = (host: string, differences: readonly Difference[]): OperatorErro
   return new OperatorError(
     'refused',
     `statements would mean something else here than on ${host}: ${remedies.join('; ')}`,
-    `see ${docPage('source')}`,
+    `see ${docPage('mysql/source')}`,
   );
 };
 

@@ -66,7 +66,7 @@ export const positionObjections = (
     return [
       {
         because: `this cluster has ${more?.join(', ') ?? executed}, which the source lacks`,
-        remedy: `see ${docPage('source')}`,
+        remedy: `see ${docPage('mysql/source')}`,
       },
     ];
   return behind === 0
@@ -81,7 +81,7 @@ export const successorObjections = (
   { servers, failures }: SourceSurvey,
 ): readonly Objection[] => {
   const successor = servers.find(({ leads, readOnly }) => leads && readOnly);
-  const see = `see ${docPage('source')}`;
+  const see = `see ${docPage('mysql/source')}`;
   if (successor === undefined)
     return [
       { because: 'none of source.hosts is the primary of a standby', remedy: failures[0]?.because ?? see },

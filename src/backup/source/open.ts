@@ -25,7 +25,7 @@ export const openSides = async ({ paths, env, signal }: BackupOptions) => {
     throw new OperatorError(
       'config',
       'the configuration has no source',
-      `set source in the options of the service mysql (${docPage('source')})`,
+      `set source in the options of the service mysql (${docPage('mysql/source')})`,
     );
   const [{ sql }, { socket }, ctx] = [adapters, options, { signal, deadlineMs: 30_000 }];
   const { dialect } = await observedDialect(ports.service, options);
@@ -52,7 +52,7 @@ export const reachSource = async ({ survey, endpoints }: Sides, current?: string
   throw new OperatorError(
     'unavailable',
     failures.map(({ because }) => because).join('; '),
-    `check source.hosts, the firewall, and the account of the secret's key source (${docPage('source')})`,
+    `check source.hosts, the firewall, and the account of the secret's key source (${docPage('mysql/source')})`,
   );
 };
 

@@ -119,6 +119,6 @@ export const refuseUnfit = async (source: Session, server: SourceServer, own: Re
   throw new OperatorError(
     'refused',
     `${server.host} cannot be the source: ${problems.join('; ')}`,
-    `see ${docPage('source')}`,
+    `see ${docPage('mysql/source')}`,
   );
 };

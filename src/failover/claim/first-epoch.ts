@@ -82,7 +82,7 @@ const claimant = (input: RoleInput, rest: readonly Voter[]): Voter | RoleDecisio
     kind: 'refuse',
     exit: 'refused',
     because: `the role record shows no primary so far, yet there are transactions on ${filled.map(nameOfVoter).join(', ')}`,
-    remedy: `bring the role record of that data back (roles.path, cluster.incarnation); or let one host alone keep its data, adopted (${docPage('adopting')}), and move the other hosts' data away`,
+    remedy: `bring the role record of that data back (roles.path, cluster.incarnation); or let one host alone keep its data, adopted (${docPage('mysql/adopting')}), and move the other hosts' data away`,
   };
 };
 
@@ -101,7 +101,7 @@ const overlooksBackup = (input: RoleInput, others: readonly Voter[]): RoleDecisi
     kind: 'refuse',
     exit: 'refused',
     because: `${waiting.map(nameOfVoter).join(', ')} would begin with a backup (backup.begin), and this host began with an empty server`,
-    remedy: `set backup.begin on this host, too, and empty its data directory (${docPage('backups')}); or leave it out on all hosts for a cluster without data`,
+    remedy: `set backup.begin on this host, too, and empty its data directory (${docPage('mysql/backups')}); or leave it out on all hosts for a cluster without data`,
   };
 };
 

@@ -56,7 +56,7 @@ const begin = (input: RequestInput, { goal, to, backups }: UpgradeRequest): Upgr
   if (voters.length < leastVoters)
     throw refused(
       `an upgrade without an outage needs ${leastVoters} voters, and this cluster has ${voters.length}`,
-      `see ${docPage('upgrades')}, "A single server"`,
+      `see ${docPage('mysql/upgrades')}, "A single server"`,
     );
   if (changesSeries({ from, to }) && nextSeries[seriesName(from)] !== seriesName(to))
     throw refused(
@@ -66,7 +66,7 @@ const begin = (input: RequestInput, { goal, to, backups }: UpgradeRequest): Upgr
   if (backups && !input.hasBackups)
     throw refused(
       'an upgrade begins with a backup, and no backup target is configured',
-      `configure one (${docPage('backups')}), or add --no-backup`,
+      `configure one (${docPage('mysql/backups')}), or add --no-backup`,
     );
   return { ...stampOf(input), goal, from, to, backups };
 };

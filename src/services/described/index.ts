@@ -1,4 +1,4 @@
-/** Profile `service`: any service, as people describe it in the configuration (docs/services.md). */
+/** Profile `service`: any service, as people describe it in the configuration (docs/services/setup.md). */
 import type { Profile } from '../../engine/profile/profile.ts';
 import { portsOf } from './checks/index.ts';
 import { desired } from './desired.ts';

@@ -68,7 +68,7 @@ export const optionsSchema = z.strictObject({
     .enum(['orchestrator', 'orchestrator-only', 'agents'])
     .default('orchestrator')
     .describe(
-      `who replaces a lost primary: the service orchestrator if there is one, and the agents when it is late; that service alone; or the agents, without it (${docPage('failover')})`,
+      `who replaces a lost primary: the service orchestrator if there is one, and the agents when it is late; that service alone; or the agents, without it (${docPage('mysql/failover')})`,
     ),
   ...declaredOptions,
   tls: tlsOption,
@@ -91,7 +91,7 @@ export const optionsSchema = z.strictObject({
   adopt: z
     .boolean()
     .default(false)
-    .describe(`take over a data directory that has no marker of this agent (${docPage('adopting')})`),
+    .describe(`take over a data directory that has no marker of this agent (${docPage('mysql/adopting')})`),
   ...followUpFields,
   write_probe: probe
     .optional()
@@ -105,10 +105,14 @@ export const optionsSchema = z.strictObject({
     })
     .optional()
     .describe('limits the rate of data copies to new members; absent: unlimited'),
-  backup: backupSchema.optional().describe(`where agent backup stores all data (${docPage('backups')})`),
+  backup: backupSchema
+    .optional()
+    .describe(`where agent backup stores all data (${docPage('mysql/backups')})`),
   source: sourceSchema
     .optional()
-    .describe(`a new cluster follows this server, read-only until agent cutover (${docPage('source')})`),
+    .describe(
+      `a new cluster follows this server, read-only until agent cutover (${docPage('mysql/source')})`,
+    ),
   maintenance_window: windowOption,
   restart_replicas: z
     .boolean()
@@ -120,7 +124,7 @@ export const optionsSchema = z.strictObject({
     .enum(['manual', 'automatic'])
     .default('manual')
     .describe(
-      `automatic: a replica rebuilds itself when the primary has purged binary logs that it needs (${docPage('operations')})`,
+      `automatic: a replica rebuilds itself when the primary has purged binary logs that it needs (${docPage('mysql/operations')})`,
     ),
   buffer_pool_share: z
     .number()

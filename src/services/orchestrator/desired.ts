@@ -54,7 +54,7 @@ export const packageWant = (options: OrchestratorOptions): PackageWant => ({
     major: 4,
     because:
       "that is ProxySQL's Orchestrator, whose raft chooses its leader and keeps its members in another way",
-    remedy: `remove it, and install Percona's or openark's Orchestrator 3.2.6: ${docPage('orchestrator')}`,
+    remedy: `remove it, and install Percona's or openark's Orchestrator 3.2.6: ${docPage('mysql/orchestrator')}`,
   },
   because: 'the service comes with it',
 });

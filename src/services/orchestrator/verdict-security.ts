@@ -43,7 +43,7 @@ const seeTls = ({ certificate, verifies, logins }: Tls, now: number) => {
   return warn(
     found,
     because,
-    `give each member a certificate with its IP address: ${docPage('orchestrator')}`,
+    `give each member a certificate with its IP address: ${docPage('mysql/orchestrator')}`,
   );
 };
 

@@ -81,7 +81,7 @@ export const optionsSchema = z.strictObject({
     .boolean()
     .optional()
     .describe(
-      `the hosts are one cluster with a primary and replicas (${docPage('postgresql-cluster')}); absent: each has a server of its own`,
+      `the hosts are one cluster with a primary and replicas (${docPage('postgresql/cluster')}); absent: each has a server of its own`,
     ),
   durability: z
     .enum(['lossless', 'async'])

@@ -91,6 +91,6 @@ export const remarksOf = (input: DurabilityInput): readonly string[] => {
   if (isChosen || replicas.length + 1 < leastVoters) return [];
   const options = `${settings.fencing === 'fast' ? 'fencing: strict and ' : ''}durability: lossless`;
   return [
-    `an earlier release formed this cluster, and it can lose commits: set ${options} on every host, then: systemctl reload --no-block hostkeel (${docPage('durability')})`,
+    `an earlier release formed this cluster, and it can lose commits: set ${options} on every host, then: systemctl reload --no-block hostkeel (${docPage('mysql/failover')})`,
   ];
 };

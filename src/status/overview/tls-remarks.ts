@@ -8,6 +8,6 @@ const isUnset = ({ status }: Host): boolean =>
 export const tlsRemarks = (hosts: readonly Host[]): readonly string[] =>
   hosts.some((host) => host.self && isUnset(host))
     ? [
-        `this cluster has no verified TLS: set tls: on on every host, then: ${reloadAgent} (${docPage('tls')})`,
+        `this cluster has no verified TLS: set tls: on on every host, then: ${reloadAgent} (${docPage('mysql/tls')})`,
       ]
     : [];

@@ -1,4 +1,4 @@
-/** Turns a Procfile and the `.env` beside it into services (docs/procfile.md). */
+/** Turns a Procfile and the `.env` beside it into services (docs/services/procfile.md). */
 import { basename, dirname, join, resolve } from 'node:path';
 import type { ConfigDocument } from '../../config/document.ts';
 import { parseDotenv } from '../../config/dotenv.ts';

@@ -1,4 +1,4 @@
-/** A running cluster gives up Orchestrator as docs/failover.md says, and goes on with what that did for it. */
+/** A running cluster gives up Orchestrator as docs/mysql/failover.md says, and goes on with what that did for it. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { faultsOf, type Load, startLoad } from '../../../lab/client/load.ts';

@@ -21,7 +21,7 @@ import {
 } from '../../support/upgrade/hosts.ts';
 import { sakila } from '../../support/upgrade/schemas.ts';
 
-/** As docs/upgrades.md advises. */
+/** As docs/mysql/upgrades.md advises. */
 const collations = `services:
   mysql:
     options:

@@ -30,7 +30,7 @@ beforeAll(async () => {
 
 it('is described in at most 40 lines, which the docs show', () => {
   expect(given('agent.yaml').split('\n').length).toBeLessThanOrEqual(40);
-  expect(readFileSync(join(import.meta.dirname, '../../../docs/services.md'), 'utf8')).toContain(
+  expect(readFileSync(join(import.meta.dirname, '../../../docs/services/setup.md'), 'utf8')).toContain(
     given('agent.yaml'),
   );
 });

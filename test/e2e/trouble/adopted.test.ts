@@ -1,4 +1,4 @@
-/** A server that ran for years without an agent becomes the first primary of a group, by the steps of docs/adopting.md. */
+/** A server that ran for years without an agent becomes the first primary of a group, by the steps of docs/mysql/adopting.md. */
 import { afterEach, expect, it } from 'vitest';
 import type { Host } from '../../../lab/bed/index.ts';
 import { agentYaml, type Cluster, hurried, layCluster } from '../../../lab/cluster/cluster.ts';

@@ -1,4 +1,4 @@
-/** The commands of docs/backups.md, typed in their order on a cluster. */
+/** The commands of docs/mysql/backups.md, typed in their order on a cluster. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
@@ -11,7 +11,7 @@ import { primaryHostOf, settledCluster, untilStreamed } from '../../../lab/clust
 import type { BackupReport } from '../../../src/backup/report/backup.ts';
 import { nextSecond } from '../../support/data/backed.ts';
 
-const page = readFileSync(join(import.meta.dirname, '../../../docs/backups.md'), 'utf8');
+const page = readFileSync(join(import.meta.dirname, '../../../docs/mysql/backups.md'), 'utf8');
 /** Commands are indented, and all else that is shown is fenced. */
 const commands = page.replaceAll(/```.*?```/gs, '').match(/^ {4}\S.*/gm) ?? [];
 

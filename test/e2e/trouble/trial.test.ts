@@ -1,4 +1,4 @@
-/** What `npm run trial` does on its hosts, and the commands of docs/terraform.md that read the data of a lost one. */
+/** What `npm run trial` does on its hosts, and the commands of docs/mysql/operations.md that read the data of a lost one. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
@@ -38,7 +38,7 @@ it('the drill and the restore of a trial pass, and the rows can be read from a h
   await primary.pullPlug();
   await primary.disable('hostkeel.service');
   await primary.boot();
-  const page = readFileSync(join(import.meta.dirname, '../../../docs/terraform.md'), 'utf8');
+  const page = readFileSync(join(import.meta.dirname, '../../../docs/mysql/operations.md'), 'utf8');
   const commands = (page.match(/^ {4}sudo .*\/var\/tmp\/kept.*/gm) ?? [])
     .join('\n')
     .replaceAll('sudo ', '')

@@ -1,4 +1,4 @@
-/** ZooKeeper, bookies and brokers in groups of their own form, and then take TLS in the order of docs/pulsar-security.md. */
+/** ZooKeeper, bookies and brokers in groups of their own form, and then take TLS in the order of docs/pulsar/security.md. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { pulsarClient, startGroup, wellAt } from '../../support/pulsar/cluster.ts';
 import { pulsarHome } from '../../support/pulsar/distribution.ts';

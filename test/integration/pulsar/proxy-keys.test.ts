@@ -34,7 +34,7 @@ let distribution: string;
 let lab: Lab;
 let ec: { readonly key: string; readonly token: string };
 
-/** With the commands of docs/pulsar-security.md. */
+/** With the commands of docs/pulsar/security.md. */
 const operatorsKey = async (dir: string): Promise<typeof ec> => {
   const script = `cd "$1" && openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out tokens.pem &&
     openssl pkcs8 -topk8 -nocrypt -in tokens.pem -outform DER -out tokens.der &&

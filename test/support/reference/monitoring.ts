@@ -50,7 +50,7 @@ export const checksPage = async (): Promise<string> => {
   const groups = [...Map.groupBy(checks, ({ heading }) => heading)];
   return page('Health checks', [
     '`agent check` runs the checks that apply to this host, and `agent check --cluster` those of the cluster. Each ends as `pass`,\n' +
-      '`degraded`, `fail` or `unknown`. "…" stands for a value of your host. A described service has [the checks that you give it](../checks.md).',
+      '`degraded`, `fail` or `unknown`. "…" stands for a value of your host. A described service has [the checks that you give it](../services/checks.md).',
     'Beyond the tables, `tls` and `tokens` compare what a Pulsar server accepts with its options. `disks` and `certificates` sum up the\n' +
       'checks `disk`, `ledgers` and `certificate` of all hosts.',
     ...groups.flatMap(([heading, own]) => [

@@ -51,9 +51,9 @@ it.each([
   expect(textOf(path)).toContain(shown.replaceAll(/^(?=.)/gm, '    '));
 });
 
-describe('docs/mysql.md', () => {
+describe('docs/mysql/servers.md', () => {
   it('names the files that the agent owns', () => {
-    const text = textOf('docs/mysql.md');
+    const text = textOf('docs/mysql/servers.md');
     for (const { configPath, unitPath } of Object.values(dialects)) {
       expect(text).toContain(configPath);
       expect(text).toContain(unitPath);
@@ -61,10 +61,10 @@ describe('docs/mysql.md', () => {
   });
 });
 
-describe('docs/pulsar.md', () => {
+describe('docs/pulsar/setup.md', () => {
   it('shows a valid configuration', async () => {
-    const [file = '', fragment = '', ...more] = examplesIn('docs/pulsar.md');
-    const [upgrade = '', ...others] = examplesIn('docs/pulsar-operations.md');
+    const [file = '', fragment = '', ...more] = examplesIn('docs/pulsar/setup.md');
+    const [upgrade = '', ...others] = examplesIn('docs/pulsar/operations.md');
     expect([...more, ...others]).toEqual([]);
     const source = sourceOf({
       [join(dirname(main), 'conf.d/upgrade.yaml')]: upgrade,
@@ -82,9 +82,9 @@ describe('docs/pulsar.md', () => {
   });
 });
 
-describe('docs/pulsar-growth.md', () => {
+describe('docs/pulsar/growth.md', () => {
   it("shows a valid file for each group, and fragments for the brokers' one", async () => {
-    const [zookeeper = '', bookies = '', brokers = '', ...fragments] = examplesIn('docs/pulsar-growth.md');
+    const [zookeeper = '', bookies = '', brokers = '', ...fragments] = examplesIn('docs/pulsar/growth.md');
     const more = fragments.map((text, at) => [join(dirname(main), `conf.d/${at}.yaml`), text]);
     for (const files of [
       { [main]: zookeeper },

@@ -88,7 +88,7 @@ describe('pages in messages', () => {
   it('are in docs/, all of which the package installs', () => {
     const named = sources().flatMap((file) => [...textOf(file).matchAll(/docPage\(([^)]*)\)/g)]);
     const pages = named.map(([, name = '']) => `docs/${name.replaceAll("'", '')}.md`);
-    expect(pages).toContain('docs/adopting.md');
+    expect(pages).toContain('docs/mysql/adopting.md');
     expect(pages.filter((page) => !existsSync(join(top, page)))).toEqual([]);
   });
 });

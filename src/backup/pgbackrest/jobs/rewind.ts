@@ -46,7 +46,7 @@ export const restoreFor = async (open: OpenRepository, wanted: Wanted): Promise<
     throw new OperatorError(
       'refused',
       `${service} has a tablespace in ${tablespace[1]}, whose old and new data cannot lie side by side`,
-      `go back by hand: "With tablespaces" in ${docPage('postgresql-backups')}`,
+      `go back by hand: "With tablespaces" in ${docPage('postgresql/backups')}`,
     );
   await archiveIfUp(open);
   const route = await routeTo(open, await readRepositoryCatalog(open), wanted);

@@ -104,7 +104,7 @@ const exits = {
   recovery: '4 while a veto is declared and ORC_COMMAND is not graceful, else 0',
 } as const;
 
-/** The table shown in `--help` and in docs/hooks.md: a header, then one row per phase. */
+/** The table shown in `--help`: a header, then one row per phase. */
 export const policyTable = (): readonly (readonly string[])[] => [
   ['phase', 'when', 'a non-zero exit', 'exits with'],
   ...phases.map((p) => [p.name, p.about, effects[p.nonZero], exits[p.veto]]),

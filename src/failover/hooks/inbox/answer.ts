@@ -1,5 +1,5 @@
 /**
- * Handles one call of the failover hook, from its arguments to its exit code (see the table in docs/hooks.md). Synchronous;
+ * Handles one call of the failover hook, from its arguments to its exit code (see the table in its `--help`). Synchronous;
  * the caller limits its time.
  */
 import { closeSync, constants, fstatSync, openSync, readFileSync, readSync } from 'node:fs';

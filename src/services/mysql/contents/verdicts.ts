@@ -34,7 +34,7 @@ const tablesVerdict = ({ tables }: Contents, weight: Weight, where: string): Che
   if (keyless.count > 0) {
     found.push(`no primary key: ${tableList(keyless, qualified)}`);
     because.push(
-      `without a primary key a replica scans the table for each changed row, and falls behind (${docPage('mysql')})`,
+      `without a primary key a replica scans the table for each changed row, and falls behind (${docPage('mysql/servers')})`,
     );
   }
   if (nonTransactional.count > 0) {

@@ -1,4 +1,4 @@
-/** The reasons to refuse a rebuild, which replaces this server's data with another server's (docs/operations.md). Pure. */
+/** The reasons to refuse a rebuild, which replaces this server's data with another server's (docs/mysql/operations.md). Pure. */
 
 import type { Objection } from '../../../model/switchover.ts';
 import { objectionsFrom } from '../../common/replication/rebuild-objections.ts';

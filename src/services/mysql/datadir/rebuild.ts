@@ -1,6 +1,6 @@
 /**
  * Decides whether this server may be rebuilt from another's data, and reports what that loses and how far it has come
- * (docs/operations.md). Pure.
+ * (docs/mysql/operations.md). Pure.
  */
 
 import type { ProfileInput } from '../../../engine/profile/profile.ts';

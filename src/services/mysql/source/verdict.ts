@@ -14,7 +14,7 @@ export const linkProblem = ({ source }: MysqlOptions, { server, outside }: Obser
   const link = lastKnown(server)?.value.standby?.link;
   if (source === undefined) return 'the option source was removed before agent cutover: put it back';
   if (link?.io === 'running' && link.sql === 'running') return undefined;
-  if (link?.error) return `${link.error} (${docPage('source')})`;
+  if (link?.error) return `${link.error} (${docPage('mysql/source')})`;
   const { servers = [], failures = [] } = outside?.survey ?? {};
   return (servers.length === 0 ? failures[0]?.because : undefined) ?? 'it is connecting';
 };
@@ -62,7 +62,7 @@ export const sourceVerdicts = (options: MysqlOptions, observed: Observed): reado
       say(
         'degraded',
         'diverged',
-        `this cluster has ${more.join(', ')}, which the source lacks (${docPage('source')})`,
+        `this cluster has ${more.join(', ')}, which the source lacks (${docPage('mysql/source')})`,
       ),
     ];
   if (problem !== undefined) return [say('degraded', 'not following', problem)];

@@ -41,7 +41,7 @@ export const tlsVerdicts = (tls: TlsState | undefined, now: number): readonly Ch
   const because =
     flaw ??
     (isDue
-      ? `replicas cannot connect to a server whose certificate has expired: renew it (${docPage('tls')})`
+      ? `replicas cannot connect to a server whose certificate has expired: renew it (${docPage('mysql/tls')})`
       : undefined);
   const measure = {
     name: 'certificate_expiry_timestamp_seconds',

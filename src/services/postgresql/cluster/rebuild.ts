@@ -1,4 +1,4 @@
-/** `agent rebuild` for a member: whether it is safe, what it gives up, and its steps (docs/operations.md). Pure. */
+/** `agent rebuild` for a member: whether it is safe, what it gives up, and its steps (docs/postgresql/operations.md). Pure. */
 
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';

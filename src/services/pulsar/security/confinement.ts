@@ -54,6 +54,6 @@ export const evaluateConfinement = (
   return [
     rights.length === 0
       ? say('pass', 'confined', 'it has no signing key and no client certificate')
-      : say('pass', rights.join(', '), `to take that away, see ${docPage('pulsar-security')}`),
+      : say('pass', rights.join(', '), `to take that away, see ${docPage('pulsar/security')}`),
   ];
 };

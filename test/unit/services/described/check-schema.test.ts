@@ -14,7 +14,7 @@ const load = (files: { readonly [path: string]: string }) => loadConfig(main, pr
 
 describe('the examples', () => {
   const files = readdirSync(join(top, 'examples'));
-  const page = textOf('docs/checks.md');
+  const page = textOf('docs/services/checks.md');
 
   it.each(files)('%s is valid by itself, has its time-out, and is in the docs', async (file) => {
     const { config, warnings } = await load({ [main]: textOf(`examples/${file}`) });

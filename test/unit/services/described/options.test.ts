@@ -183,8 +183,8 @@ it('SQL files are in the order of their numbers', () => {
   expect(inOrder(names.toReversed())).toEqual(names);
 });
 
-it('the example in docs/services.md is valid', async () => {
-  const page = readFileSync(join(import.meta.dirname, '../../../../docs/services.md'), 'utf8');
+it('the example in docs/services/setup.md is valid', async () => {
+  const page = readFileSync(join(import.meta.dirname, '../../../../docs/services/setup.md'), 'utf8');
   const loaded = await loadConfig(
     main,
     profiles,

@@ -1,4 +1,4 @@
-/** The systemd timers on every host that make backups, verify them and archive binary logs (docs/backups.md). Pure. */
+/** The systemd timers on every host that make backups, verify them and archive binary logs (docs/mysql/backups.md). Pure. */
 
 import type { ProfileInput } from '../../../../engine/profile/profile.ts';
 import { backupUnit } from '../../../../model/backup-status.ts';

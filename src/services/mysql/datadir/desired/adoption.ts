@@ -57,7 +57,7 @@ const whileRunning = (
         'barrier',
         'only one host has data to adopt',
         ['a person'],
-        `${rival.instance} (${rival.address}) has adopted data, too: empty one of the two (${docPage('adopting')})`,
+        `${rival.instance} (${rival.address}) has adopted data, too: empty one of the two (${docPage('mysql/adopting')})`,
       );
     const how = isDown ? `stop the server at ${socket}` : `systemctl stop ${dialect.unit}`;
     const because = `the data in ${datadir} is adopted with a restart. When its clients can tolerate the downtime: ${how}`;
@@ -67,7 +67,7 @@ const whileRunning = (
     );
   }
   if (isDown) return undefined;
-  const until = `the server to adopt is stopped, or lets root in at ${socket} without a password (${docPage('adopting')})`;
+  const until = `the server to adopt is stopped, or lets root in at ${socket} without a password (${docPage('mysql/adopting')})`;
   return waitFor('barrier', until, [dialect.unit], server.because);
 };
 

@@ -100,7 +100,7 @@ const restoresHere = (which: string, others: readonly Voter[], statusOf: (voter:
   return waiting(
     refuse(
       `${reason}, and ${names.join(', ')} began with an empty server`,
-      `set ${option} on all hosts and empty the data directories of those servers (${docPage('backups')}); or leave it out for a cluster without data`,
+      `set ${option} on all hosts and empty the data directories of those servers (${docPage('mysql/backups')}); or leave it out for a cluster without data`,
     ),
   );
 };

@@ -44,7 +44,7 @@ export const dataLost = (facts: Facts, { backup }: Pick<MysqlOptions, 'backup'>)
     wants: [
       refuse(
         `all data of this group is gone: its primary ${primary} and all its voters are terminated, ${lost.join(', ')}${unproved}`,
-        `${remedy} (${docPage('backups')})`,
+        `${remedy} (${docPage('mysql/backups')})`,
       ),
     ],
   };

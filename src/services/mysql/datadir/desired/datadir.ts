@@ -169,7 +169,7 @@ const withoutMarker = (input: DatadirInput): readonly Want[] => {
   return [
     refuse(
       `${datadir} holds data without a marker of this agent (${some}${foreign.length > 5 ? ', …' : ''})`,
-      `move it out of ${datadir}; or let a new cluster begin with it: adopt: true in the options of the service (${docPage('adopting')})`,
+      `move it out of ${datadir}; or let a new cluster begin with it: adopt: true in the options of the service (${docPage('mysql/adopting')})`,
     ),
   ];
 };

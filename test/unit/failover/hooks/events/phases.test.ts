@@ -9,7 +9,7 @@ import { command } from '../../../../../src/cli/commands/failover-hook.ts';
 import { phases, policyTable } from '../../../../../src/failover/hooks/events/phases.ts';
 import { hookSettings } from '../../../../../src/services/orchestrator/desired-settings.ts';
 
-const manual = readFileSync(join(import.meta.dirname, '../../../../../docs/hooks.md'), 'utf8');
+const manual = readFileSync(join(import.meta.dirname, '../../../../../docs/mysql/hooks.md'), 'utf8');
 
 /** The rows of the first table of a page. */
 const tableOf = (markdown: string): readonly (readonly string[])[] => {
@@ -37,7 +37,7 @@ describe('the policy of the phases', () => {
     ]);
   });
 
-  it('is in docs/hooks.md word for word', () => {
+  it('is in docs/mysql/hooks.md word for word', () => {
     expect(tableOf(manual)).toEqual(policyTable());
   });
 

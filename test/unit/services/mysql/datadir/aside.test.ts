@@ -183,7 +183,9 @@ describe('data that is moved aside', () => {
     const [name = 'none'] = kept();
     writeFileSync(join(datadir, names.marker), 'of the new server');
     writeFileSync(join(datadir, 'ibdata1'), 'new');
-    const [, chapter = ''] = readFileSync('docs/operations.md', 'utf8').split('### Back to the old data\n');
+    const [, chapter = ''] = readFileSync('docs/mysql/operations.md', 'utf8').split(
+      '### Back to the old data\n',
+    );
     const commands = (chapter.split('\n### ')[0] ?? '')
       .split('\n')
       .filter((line) => line.startsWith('    ') && !line.includes('systemctl'))

@@ -198,7 +198,7 @@ describe('a data directory of somebody else', () => {
       exit: 'refused',
       because: '/data holds data without a marker of this agent (ibdata1, mysql)',
       remedy:
-        'move it out of /data; or let a new cluster begin with it: adopt: true in the options of the service (/usr/share/hostkeel/docs/adopting.md)',
+        'move it out of /data; or let a new cluster begin with it: adopt: true in the options of the service (/usr/share/hostkeel/docs/mysql/adopting.md)',
     });
   });
 

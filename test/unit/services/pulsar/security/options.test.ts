@@ -16,7 +16,7 @@ const load = (fragment: string) =>
   loadConfig(
     main,
     profiles,
-    sourceOf({ [main]: firstExample('pulsar.md'), [join(dirname(main), 'conf.d/tls.yaml')]: fragment }),
+    sourceOf({ [main]: firstExample('pulsar/setup.md'), [join(dirname(main), 'conf.d/tls.yaml')]: fragment }),
   );
 
 const withOptions = (options: { readonly [service: string]: object }) =>
@@ -29,7 +29,7 @@ const withOptions = (options: { readonly [service: string]: object }) =>
   );
 
 it("takes the manual's example, which closes everything", async () => {
-  const { config, warnings } = await load(firstExample('pulsar-security.md'));
+  const { config, warnings } = await load(firstExample('pulsar/security.md'));
   expect(warnings).toEqual([]);
   expect(goalOf(config, 'broker').posture).toEqual({
     accepts: { broker: 'secure', tokens: 'secure' },
