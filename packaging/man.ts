@@ -46,7 +46,7 @@ export const manPage = (commands: readonly Completed[], version: string, date: s
     '.SH FILES',
     entry('/etc/hostkeel/agent.yaml', 'the configuration, with conf.d/*.yaml beside it'),
     entry('/usr/share/hostkeel/agent.schema.json', 'its JSON Schema'),
-    entry(docsFolder, 'the documentation; start.md leads to a first cluster'),
+    entry(docsFolder, 'the documentation; README.md is its index'),
     entry('/var/lib/hostkeel', "the agent's state, and the journal of failovers"),
     '',
   ].join('\n');

@@ -1,4 +1,5 @@
 // npm's `prepare`: builds dist/ for `npm pack` and for an install from git. It runs on the machine's own Node, 20 or later.
+// As `postpack`, it removes what it had added to docs/.
 import { spawnSync } from 'node:child_process';
 import {
   cpSync,
@@ -14,7 +15,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const top = join(dirname(fileURLToPath(import.meta.url)), '..');
-const { npm_command: command, npm_config_local_prefix: project } = process.env;
+const { npm_command: command, npm_config_local_prefix: project, npm_lifecycle_event: event } = process.env;
 
 // The package of the pinned Node for each kind of machine. package.json lists them, and npm installs the one that fits.
 const nodes = {
@@ -42,12 +43,10 @@ const must = (program, argv, remedy) => {
 
 // For a git URL npm runs a second `npm install` in a temporary clone, and passes --global on to it. That one installs no packages.
 // It moves aside the folder that the first is filling, and puts a link to the clone there. The clone is removed in the end.
+const isClone = process.env._PACOTE_NO_PREPARE_ !== undefined;
 const target = join(process.env.npm_config_global_prefix ?? top, 'lib/node_modules/hostkeel');
 const isDisplaced =
-  process.env._PACOTE_NO_PREPARE_ !== undefined &&
-  existsSync(target) &&
-  lstatSync(target).isSymbolicLink() &&
-  realpathSync(target) === top;
+  isClone && existsSync(target) && lstatSync(target).isSymbolicLink() && realpathSync(target) === top;
 if (isDisplaced) {
   unlinkSync(target);
   const aside = readdirSync(dirname(target)).find((name) => name.startsWith('.hostkeel-'));
@@ -66,7 +65,13 @@ const node = join(top, 'node_modules', nodes[machine], 'bin/node');
 const needs =
   process.platform === 'darwin' ? 'macOS 13.5 or later' : 'glibc and libatomic (apt-get install libatomic1)';
 must(node, ['-e', '0'], `this Node needs ${needs}`);
+if (event === 'postpack') {
+  must(node, ['packaging/npm-docs.ts', '--remove'], 'remove the untracked pages in docs/');
+  process.exit(0);
+}
 must(node, ['packaging/build.ts'], 'correct what is named above');
+if (isClone || command === 'pack' || command === 'publish')
+  must(node, ['packaging/npm-docs.ts'], 'correct what is named above');
 
 // The first install may have lost files of Node while its folder was away. The launcher looks here first.
 if (isDisplaced) cpSync(node, join(target, 'dist/node'));

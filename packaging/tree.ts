@@ -19,6 +19,7 @@ import { bashCompletion, fishCompletion, zshCompletion } from '../src/cli/comple
 import { configJsonSchema } from '../src/config/json-schema.ts';
 import { docsFolder } from '../src/model/remedies.ts';
 import { profiles } from '../src/services/index.ts';
+import { addFormerPages } from './former-pages.ts';
 import { licences } from './licences.ts';
 import { manPage } from './man.ts';
 import { top, version } from './programs.ts';
@@ -91,6 +92,7 @@ export const layOut = async (root: string, places: Places, contents: Contents): 
   copy(root, 'etc/hostkeel/agent.yaml.example', join(own, 'agent.yaml.example'));
   mkdirSync(join(root, 'etc/hostkeel/conf.d'), { recursive: true });
   copyAll(root, docsFolder, join(top, 'docs'));
+  addFormerPages(join(root, docsFolder));
   copyAll(root, 'usr/share/hostkeel/examples', join(top, 'examples'));
   copyAll(root, 'usr/share/hostkeel/monitoring', join(top, 'packaging/monitoring'));
   put(root, 'usr/share/doc/hostkeel/CHANGELOG.md.gz', packed(readFileSync(join(top, 'CHANGELOG.md'))));

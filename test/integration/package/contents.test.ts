@@ -1,14 +1,15 @@
 /** What the packages hold, that Debian's own judge finds no error in them, and that the same sources give the same bytes. */
 
-import { readdirSync, readFileSync, rmSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { globSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ensurePackages } from '../../../lab/apt.ts';
 import { top } from '../../../lab/bed/paths.ts';
 import { must, run } from '../../../lab/bed/run.ts';
 import { folderInMemory } from '../../../lab/in-memory.ts';
 import { makePackages, packageOf } from '../../../lab/package/packages.ts';
-import { docPage } from '../../../src/model/remedies.ts';
+import { formerPages } from '../../../packaging/former-pages.ts';
+import { docsFolder } from '../../../src/model/remedies.ts';
 import { expectGolden } from '../../golden/golden.ts';
 
 /** 150 MB are unpacked. */
@@ -105,10 +106,12 @@ describe('the Debian package', () => {
   });
 
   it('has every page of the documentation where messages say that it is', () => {
-    const pages = readdirSync(join(top, 'docs')).filter((name) => name.endsWith('.md'));
+    const pages = globSync('**/*.md', { cwd: join(top, 'docs') });
     expect(pages).toContain('images.md');
     for (const page of pages)
-      expect(installed(docPage(basename(page, '.md')))).toBe(readFileSync(join(top, 'docs', page), 'utf8'));
+      expect(installed(join(docsFolder, page))).toBe(readFileSync(join(top, 'docs', page), 'utf8'));
+    for (const [former, present] of Object.entries(formerPages))
+      expect(installed(join(docsFolder, former))).toContain(`This is a copy of [${present}]`);
   });
 
   it('names everything that is in it, with its terms, and beside it, too', () => {

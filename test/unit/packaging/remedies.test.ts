@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { formerPages } from '../../../packaging/former-pages.ts';
 import { allCommands } from '../../../src/cli/commands/completion.ts';
 import { table } from '../../../src/cli/commands/table.ts';
 import type { Completed } from '../../../src/cli/completion.ts';
@@ -85,9 +86,10 @@ describe('pages in messages', () => {
     expect(docsBeside('/usr/lib/hostkeel')).toBe(docsFolder);
   });
 
-  it('are in docs/, all of which the package installs', () => {
+  it('are in docs/, all of which the package installs, or at a former path that it keeps', () => {
     const named = sources().flatMap((file) => [...textOf(file).matchAll(/docPage\(([^)]*)\)/g)]);
-    const pages = named.map(([, name = '']) => `docs/${name.replaceAll("'", '')}.md`);
+    const paths = named.map(([, name = '']) => `${name.replaceAll("'", '')}.md`);
+    const pages = paths.map((path) => `docs/${formerPages[path] ?? path}`);
     expect(pages).toContain('docs/mysql/adopting.md');
     expect(pages.filter((page) => !existsSync(join(top, page)))).toEqual([]);
   });
