@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { parse } from 'yaml';
 import { withNames } from '../../../src/cluster/members/names.ts';
 import { loadConfig } from '../../../src/config/load.ts';
 import { referenceNames } from '../../../src/config/references.ts';
@@ -13,15 +14,18 @@ const textOf = (path: string): string => readFileSync(join(import.meta.dirname, 
 const examplesIn = (path: string): readonly string[] =>
   [...textOf(path).matchAll(/```yaml\n([\s\S]*?)```/g)].map((m) => m[1] ?? '');
 
-describe('docs/install.md', () => {
-  it('shows a main file and a fragment that are valid together', async () => {
-    const [file = '', fragment = '', ...more] = examplesIn('docs/install.md');
-    expect(more).toEqual([]);
-    const source = sourceOf({ [main]: file, [join(dirname(main), 'conf.d/50-orders.yaml')]: fragment });
-    const loaded = await loadConfig(main, profiles, source);
-    expect(Object.keys(loaded.config.services)).toEqual(['mysql', 'orchestrator']);
+it.each([
+  ['mysql/servers', 'mysql/users'],
+  ['mysql/servers', 'mysql/read-replicas'],
+  ['postgresql/cluster', 'postgresql/users'],
+])('the file of %s is valid, also with the fragment of %s', async (first, second) => {
+  const [[file = ''], [fragment = '']] = [examplesIn(`docs/${first}.md`), examplesIn(`docs/${second}.md`)];
+  const fragments = { [join(dirname(main), 'conf.d/50-orders.yaml')]: fragment };
+  for (const files of [{ [main]: file }, { [main]: file, ...fragments }]) {
+    const loaded = await loadConfig(main, profiles, sourceOf(files));
+    expect(loaded.config.cluster.name).toBe('orders');
     expect(loaded.warnings).toEqual([]);
-  });
+  }
 });
 
 const page = textOf('docs/configuration.md');
@@ -29,7 +33,7 @@ const examples = examplesIn('docs/configuration.md');
 
 describe('docs/configuration.md', () => {
   it('has examples', () => {
-    expect(examples).toHaveLength(2);
+    expect(examples).toHaveLength(1);
   });
 
   it.each(examples)('shows a valid configuration: %#', async (example) => {
@@ -64,7 +68,11 @@ describe('docs/mysql/servers.md', () => {
 describe('docs/pulsar/setup.md', () => {
   it('shows a valid configuration', async () => {
     const [file = '', fragment = '', ...more] = examplesIn('docs/pulsar/setup.md');
-    const [upgrade = '', ...others] = examplesIn('docs/pulsar/operations.md');
+    const [version = '', ...others] = examplesIn('docs/pulsar/operations.md');
+    const upgraded = { options: parse(version) };
+    const upgrade = JSON.stringify({
+      services: { zookeeper: upgraded, bookkeeper: upgraded, broker: upgraded },
+    });
     expect([...more, ...others]).toEqual([]);
     const source = sourceOf({
       [join(dirname(main), 'conf.d/upgrade.yaml')]: upgrade,
@@ -96,10 +104,12 @@ describe('docs/pulsar/growth.md', () => {
 });
 
 describe('docs/failover.md', () => {
-  it('shows a failover as the agent tells it', () => {
-    const blocks = textOf('test/golden/failovers.0.golden.txt').trimEnd().split('\n\n');
+  it('shows lines of a failover as the agent tells it', () => {
     const names = { 'i-1': 'orders-1', 'i-2': 'orders-2', 'i-3': 'orders-3' };
-    const shown = withNames(blocks.at(-1) ?? '', names).replaceAll(/^/gm, '    ');
-    expect(textOf('docs/failover.md')).toContain(`\n\n${shown}\n\n`);
+    const told = withNames(textOf('test/golden/failovers.0.golden.txt'), names).split('\n');
+    const [, section = ''] = textOf('docs/failover.md').split(/^##+ /m);
+    const shown = section.match(/(?<=^ {4}).+/gm) ?? [];
+    expect(shown).not.toEqual([]);
+    expect(told).toEqual(expect.arrayContaining(shown));
   });
 });

@@ -1,26 +1,11 @@
 /**
- * One table says what a hook's exit code may do (the veto rule in docs/internals/protocol.md): code, help, manual and configuration
+ * One table says what a hook's exit code may do (the veto rule in docs/internals/protocol.md): code, help and configuration
  * agree with it.
  */
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { command } from '../../../../../src/cli/commands/failover-hook.ts';
 import { phases, policyTable } from '../../../../../src/failover/hooks/events/phases.ts';
 import { hookSettings } from '../../../../../src/services/orchestrator/desired-settings.ts';
-
-const manual = readFileSync(join(import.meta.dirname, '../../../../../docs/mysql/hooks.md'), 'utf8');
-
-/** The rows of the first table of a page. */
-const tableOf = (markdown: string): readonly (readonly string[])[] => {
-  const lines = markdown.split('\n');
-  const begin = lines.findIndex((line) => line.startsWith('| '));
-  const end = lines.findIndex((line, i) => i > begin && !line.startsWith('|'));
-  return lines
-    .slice(begin, end)
-    .filter((line) => !line.startsWith('|--'))
-    .map((line) => line.slice(2, -2).split(' | '));
-};
 
 describe('the policy of the phases', () => {
   it('lets a phase abort only what Orchestrator allows, and only by a veto', () => {
@@ -35,10 +20,6 @@ describe('the policy of the phases', () => {
       ['post-graceful', 'logged', 'never'],
       ['take-master', 'logged', 'never'],
     ]);
-  });
-
-  it('is in docs/mysql/hooks.md word for word', () => {
-    expect(tableOf(manual)).toEqual(policyTable());
   });
 
   it('is in the help word for word', () => {

@@ -1,0 +1,35 @@
+/** The manual stays short, its index is complete, and the README quotes the measurements. */
+import { globSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { top } from '../../support/architecture/graph.ts';
+import { linksOf } from '../../support/manual.ts';
+
+/** For the README and docs/ without reference and internals, as `wc -w` counts. To make room, cut. */
+const wordLimit = 40_000;
+
+const read = (path: string): string => readFileSync(join(top, path), 'utf8');
+const pages = globSync('**/*.md', { cwd: join(top, 'docs') }).filter(
+  (page) => !/^(reference|internals)\//.test(page),
+);
+
+it(`the manual has at most ${wordLimit} words`, () => {
+  const text = ['README.md', ...pages.map((page) => `docs/${page}`)].map(read).join('\n');
+  expect(text.match(/\S+/g)?.length).toBeLessThanOrEqual(wordLimit);
+});
+
+it('the index links every page', () => {
+  const linked = linksOf(join(top, 'docs/README.md')).map((link) => link.split('#')[0]);
+  expect(pages.filter((page) => page !== 'README.md' && !linked.includes(page))).toEqual([]);
+});
+
+it('the README has the measured medians of the time without commits', () => {
+  const sections = read('docs/internals/bench.md').split(/^## /m);
+  const medians = (title: string, row: RegExp): readonly string[] => {
+    const section = sections.find((one) => one.startsWith(title)) ?? '';
+    return [...section.matchAll(row)].map(([, median]) => `${median} s`);
+  };
+  const postgresql = medians('PostgreSQL against Patroni', /^\| [a-z ]+: gap, s \| ([\d.]+) /gm);
+  const mariadb = medians('Time without commits', /^\| [a-z ]+ \| [\d.]+ \| ([\d.]+) \|/gm);
+  expect(read('README.md').match(/(?<=\| )[\d.]+ s(?= \|)/g)).toEqual([...postgresql, ...mariadb]);
+});
