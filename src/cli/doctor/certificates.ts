@@ -17,7 +17,7 @@ export const certificateProbes = (
   Object.entries(services)
     .filter(([, { profile }]) => profile === 'mysql' || profile === 'postgresql')
     .filter(([, { options }]) => (valueAt(options, ['tls', 'certificates']) ?? 'own') !== 'own')
-    .map(([name]) => ({
+    .map(([name, { profile }]) => ({
       subject: `certificates of ${name}`,
       needs: [],
       ask: async (signal) => {
@@ -25,6 +25,6 @@ export const certificateProbes = (
         if (verdict?.outcome === 'pass') return { outcome: 'ok', found: verdict.found };
         return verdict === undefined
           ? { outcome: 'warn', found: 'not checked: TLS is not in use', remedy: `agent check ${name}` }
-          : { outcome: 'warn', found: verdict.because, remedy: `see ${docPage('mysql/tls')}` };
+          : { outcome: 'warn', found: verdict.because, remedy: `see ${docPage(profile === 'mysql' ? 'mysql/tls' : 'postgresql/tls')}` };
       },
     }));

@@ -81,7 +81,7 @@ export const readAuthorities = async (
     throw new OperatorError(
       'unavailable',
       `TLS is off, or not set up yet on this host: there is no ${places.map(({ path }) => path).join(', ')}`,
-      `see agent status, and the option tls (${docPage('mysql/tls')})`,
+      `see agent status, and the option tls (${docPage('README')} has a page on TLS for each service)`,
     );
   const sets = found.map(({ certificates }) =>
     certificates

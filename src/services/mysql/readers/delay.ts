@@ -1,4 +1,4 @@
-/** Whether this server is the delayed replica, and what it then publishes and is measured by (docs/read-replicas.md). Pure. */
+/** Whether this server is the delayed replica, and what it then publishes and is measured by (docs/mysql/read-replicas.md). Pure. */
 
 import { isReader } from '../../../cluster/readers.ts';
 import { serviceReport } from '../../../cluster/reports/service.ts';
