@@ -37,7 +37,7 @@ export const decodeCopyNote = (text: string | undefined): CopyNote | undefined =
  * some seconds after its connection was killed; then `id` is 0.
  */
 export const copyingTo = (directory: string): string =>
-  `SELECT COALESCE((SELECT process.id FROM ${processlist} WHERE process.id = s.pid), 0) AS id
+  `SELECT COALESCE((SELECT p.id FROM ${processlist} WHERE p.id = s.pid), 0) AS id
    FROM performance_schema.clone_status s
    WHERE s.state = 'In Progress' AND LOCATE('${encodeText(directory, 'sql')}/', s.destination) = 1`;
 

@@ -42,3 +42,5 @@ export const decodeBackupStatus = decodeJobStatus<BackupJobStatus>;
 
 /** The unit that makes MySQL's scheduled backups. */
 export const backupUnit = 'hostkeel-backup';
+
+export const firstNotes = (now: number): BackupJobStatus => ({ v: 1, since: now, at: now });

@@ -36,23 +36,21 @@ export type Exact<T, F> = T & { readonly [K in Exclude<KeysOf<T>, keyof F>]: nev
 
 /** Decodes field by field, so that a bad one loses only itself. The input must not change afterwards: results are kept. */
 export const decoderOf = <F extends Fields>(fields: F): ((json: object | undefined) => Decoded<F>) => {
-  const absent = Object.fromEntries(
-    Object.entries(fields).map(([name, type]) => [
-      name,
-      type instanceof z.ZodDefault ? type.parse(undefined) : undefined,
-    ]),
-  );
+  const types = new Map(Object.entries(fields));
+  const defaults: { [name: string]: unknown } = {};
+  for (const [name, type] of types) if (type instanceof z.ZodDefault) defaults[name] = type.parse(undefined);
   const kept = new WeakMap<object, object>();
   const decode = (json: object): object => {
-    const decoded = { ...absent };
+    const decoded = { ...defaults };
     for (const [name, value] of Object.entries(json)) {
-      const result = Object.hasOwn(fields, name) ? fields[name]?.safeParse(value) : undefined;
+      const type = types.get(name);
+      const result = value === null && !(type instanceof z.ZodNullable) ? undefined : type?.safeParse(value);
       if (result?.success) decoded[name] = result.data;
     }
     kept.set(json, decoded);
     return decoded;
   };
-  return (json) => (json === undefined ? absent : (kept.get(json) ?? decode(json))) as Decoded<F>;
+  return (json) => (json === undefined ? defaults : (kept.get(json) ?? decode(json))) as Decoded<F>;
 };
 
 /** As it is stored or sent, so without what is undefined. */

@@ -14,4 +14,4 @@ const userOrEvent = "IF(name = 'thread/sql/event_worker', 'event', user)";
  */
 export const processlist = `(SELECT ${columns('user')} FROM information_schema.processlist
   /*!80022 WHERE NOT @@global.performance_schema UNION ALL SELECT ${columns(userOrEvent)}
-  FROM performance_schema.processlist LEFT JOIN performance_schema.threads ON processlist_id = id */) AS process`;
+  FROM performance_schema.processlist LEFT JOIN performance_schema.threads ON processlist_id = id */) AS p`;

@@ -35,7 +35,7 @@ export const serverReport = declareReport('A replicated database server', {
       'what its applier has left once nothing more arrives, with an estimate or for how long it has stood still',
     ),
   durability: durabilityShape.describe(
-    'its part in durable commits (docs/durability.md); absent if it does not answer',
+    'its part in durable commits ; absent if it does not answer',
   ),
   port: field.number('the port of the server'),
   elects: z

@@ -1,5 +1,6 @@
 /** Opens a service's pgBackRest repository, and names the jobs on it. */
 
+import { firstNotes } from '../../../model/backup-status.ts';
 import { withPeersProofs } from '../../../cluster/reports/backups.ts';
 import type { openAgent } from '../../../daemon/wiring/open.ts';
 import { backupPeersOf } from '../../../failover/members/backup-turn.ts';
@@ -11,7 +12,6 @@ import { notesOf } from '../../../model/repository.ts';
 import type { VerificationJobStatus } from '../../../model/verification-status.ts';
 import type { BackupOptions } from '../../backups.ts';
 import type { BackupReport } from '../../report/backup.ts';
-import { firstNotes } from '../../runner/backup-status.ts';
 import type { Job } from '../../runner/job.ts';
 import { holding, openNotes, takeLock } from '../../runner/job.ts';
 import type { Stored } from '../catalog.ts';

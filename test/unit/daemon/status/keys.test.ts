@@ -10,8 +10,8 @@ it('calls a service unfinished whose server is behind although no stage waits', 
   const sample = viewSample().snapshot();
   const published = {
     a: { keysPending: true },
-    b: { logins: { current: false } },
-    c: { logins: { current: true } },
+    b: { logins: { presents: 'none', current: false } },
+    c: { logins: { presents: 'none', current: true } },
   };
   const latest = sample && {
     ...sample,

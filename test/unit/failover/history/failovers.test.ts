@@ -148,7 +148,7 @@ describe('an epoch', () => {
     const lines = told({ ...second, effects });
     expect(lines).toContain('+7.7s  tag i-1: done (i-2)');
     expect(lines.slice(-2)).toEqual([
-      '+9.0s  acknowledge u1: done (i-3)',
+      '+9.0s  recovery u1 acknowledged in Orchestrator (i-3)',
       "  hooks run on Orchestrator's raft leader, which was i-3: agent failovers there shows them",
     ]);
     const here = failoversText(groupFailovers(hooks, [{ ...second, effects }]), epochs());

@@ -1,14 +1,8 @@
 /** What a timed run leaves for the daemon and for the next one. */
+import { firstNotes } from '../../../../../src/model/backup-status.ts';
 import { expect, it } from 'vitest';
 import type { Manifest } from '../../../../../src/backup/mysql/full/manifest.ts';
-import {
-  backupFailed,
-  begun,
-  firstNotes,
-  isResting,
-  made,
-  seenFrom,
-} from '../../../../../src/backup/runner/backup-status.ts';
+import { backupFailed, begun, isResting, made, seenFrom } from '../../../../../src/backup/mysql/full/notes.ts';
 
 const hour = 3_600_000;
 const schedule = { every: 24 * hour };

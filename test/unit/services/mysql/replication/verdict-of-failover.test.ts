@@ -29,7 +29,7 @@ const openedWith = (handover?: Handover): RoleRecord =>
 const endOf = (record: RoleRecord): readonly string[] => {
   const report = epochsReport(by.facts('i-3', { roles: known(record, by.now) }));
   const lines = failoversText(groupFailovers([], report.epochs), report).split('\n');
-  return lines.slice(lines.findLastIndex((line) => line.includes('  opened: ')) + 1);
+  return lines.slice(lines.findLastIndex((line) => line.includes('  activated: ')) + 1);
 };
 
 /** The entries that the old primary creates. After its first pass its server is gone, as in a rebuild. */
