@@ -1,5 +1,4 @@
 /** The commands that the emulator's process obeys, and what each takes and gives. */
-
 import type { Change } from './front-door/moto-link.ts';
 import type { SavedState } from './front-door/state.ts';
 import type { Announced, InstanceIdentity } from './metadata/identities.ts';

@@ -1,5 +1,4 @@
 /** The emulator's process: front door, metadata and moto, where it was started; obeys the control socket. */
-
 import { rmSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import { type AddressInfo, createServer as createSocket } from 'node:net';

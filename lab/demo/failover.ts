@@ -86,7 +86,7 @@ const showRecord = async (tour: Tour, primary: Host): Promise<void> => {
   tour.say(`\n${tour.style.strong(`── ${primary.name}: agent failovers`)}`);
   const { code, stdout } = await agent(primary, 'failovers');
   for (const line of stdout.trimEnd().split('\n')) tour.say(`  ${withNames(line, tour.names)}`);
-  const told = /opened/i.test(stdout);
+  const told = /activated: epoch/.test(stdout);
   tour.find({ what: 'agent failovers has the timeline', ok: code === 0 && told, found: `exits ${code}` });
 };
 

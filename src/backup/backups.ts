@@ -1,5 +1,4 @@
 /** The verbs of backups, which commands call without knowing the database. `mysql` and `pgbackrest` implement them. */
-
 import type { Style } from '../lib/style.ts';
 import type { Obstacle } from '../model/backup.ts';
 import type { Paths } from '../model/config.ts';

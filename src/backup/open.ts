@@ -1,5 +1,4 @@
 /** Chooses the service that a backup command is about, and the implementation for it. */
-
 import { openAgent } from '../daemon/wiring/open.ts';
 import type { BoundService } from '../engine/profile/bind.ts';
 import { didYouMean } from '../lib/suggest.ts';

@@ -1,5 +1,4 @@
 /** Orders the rewind of a cluster in the role store, whatever its database. */
-
 import { countedMembers } from '../cluster/members/digest.ts';
 import { encode } from '../cluster/record/entries.ts';
 import { rewindReport } from '../cluster/reports/rewind.ts';

@@ -2,7 +2,6 @@
  * Notices within seconds that the Auto Scaling group is removing this host. A load balancer stops sending clients to a
  * leaving primary, and the next regular reading of the group may be a minute away.
  */
-
 import type { Clock } from '../host/clock/port.ts';
 import type { Wakeups } from '../host/clock/wakeups.ts';
 import { repeat } from '../lib/poll.ts';

@@ -1,5 +1,4 @@
 /** All that the daemon does again and again, by name. A loop that fails ends the daemon. */
-
 import type { StatusBoard } from '../engine/cycle/snapshot.ts';
 import type { Guard } from '../failover/guard/guard.ts';
 import type { Log } from '../model/log.ts';

@@ -1,5 +1,4 @@
 /** Declared fields of JSON that another agent, or an earlier run, has written: the base of reports and notes. Pure. */
-
 import * as z from 'zod';
 import type { JsonObject } from './json.ts';
 

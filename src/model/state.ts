@@ -1,5 +1,4 @@
 /** What the agent remembers across its own restarts (state.json, 0600). */
-
 import type { Exit } from './errors.ts';
 import type { ServiceRecords } from './footprint.ts';
 import type { Member, MemberList } from './membership.ts';

@@ -1,5 +1,4 @@
 /** The note that the step `settings.judge` writes. Pure. */
-
 import * as z from 'zod';
 import { field } from './fields.ts';
 import { declareNote } from './note.ts';

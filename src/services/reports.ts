@@ -1,5 +1,4 @@
 /** What the daemon asks of any service's report, whichever profile wrote it. Pure. */
-
 import { serviceReport } from '../cluster/reports/service.ts';
 import { clientLoginsReport } from './mysql/accounts/published.ts';
 import { serverTlsReport } from './mysql/tls/published.ts';

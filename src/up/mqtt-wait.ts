@@ -1,5 +1,4 @@
 /** Waits for the MQTT broker that a JSON process file names. */
-
 import type { LineAnswer } from '../host/tcp/port.ts';
 import { tcpLines } from '../host/tcp/tcp.ts';
 import { again, poll } from '../lib/poll.ts';

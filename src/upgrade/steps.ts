@@ -1,5 +1,4 @@
 /** Runs one step of an upgrade on this host, and saves its result for the daemon. Each step can be repeated after a kill. */
-
 import { dirname } from 'node:path';
 import type { BackupOptions } from '../backup/backups.ts';
 import { backUpNow } from '../backup/mysql/jobs/backup-now.ts';

@@ -1,5 +1,4 @@
 /** The front door: what happens to a call between its caller and moto. */
-
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { FaultEffect } from '../types.ts';

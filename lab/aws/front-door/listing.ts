@@ -1,5 +1,4 @@
 /** Lists of groups and instances: gathered from moto and the synthetic groups, corrected, paged, shaped. */
-
 import type { Door } from './context.ts';
 import { overlay } from './lifecycle.ts';
 import { cutPage, joinPage, type ListSpec, nextToken, pageStart, unpaged, xmlLists } from './lists.ts';

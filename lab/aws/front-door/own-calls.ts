@@ -1,5 +1,4 @@
 /** Calls that the emulator itself makes to moto. */
-
 import type { Service } from '../types.ts';
 import type { AwsRequest, Protocol } from './request.ts';
 import { bed } from './request.ts';

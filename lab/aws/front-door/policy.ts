@@ -1,5 +1,4 @@
 /** Whether the callers' policy allows a call: as much of IAM's language as the agent's own policies use. */
-
 import { presentTags } from '../metadata/tags.ts';
 import type { IamPolicy } from '../types.ts';
 import type { Door } from './context.ts';

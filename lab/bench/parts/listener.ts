@@ -1,5 +1,4 @@
 /** How much callers without the key delay a lease renewal and a load balancer's check. */
-
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';

@@ -1,5 +1,4 @@
 /** Backups of MySQL and MariaDB. A verb loads only its own code, because timers run some of them every minute. */
-
 import { UsageError } from '../../model/usage-error.ts';
 import type { BackupOptions, Backups } from '../backups.ts';
 import { shown } from '../backups.ts';

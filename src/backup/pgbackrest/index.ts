@@ -1,5 +1,4 @@
 /** Backups of PostgreSQL, which pgBackRest makes. */
-
 import { OperatorError } from '../../model/errors.ts';
 import { UsageError } from '../../model/usage-error.ts';
 import type { BackupOptions, Backups, Rewinding, RewindRequest } from '../backups.ts';

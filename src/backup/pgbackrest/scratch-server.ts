@@ -1,5 +1,4 @@
 /** Runs a server on restored data, apart from the host's own: no network, a private socket, and nothing is archived. */
-
 import { join } from 'node:path';
 import { readFile, rm } from '../../host/files/guarded.ts';
 import { complaint, succeeded } from '../../host/processes/failed.ts';

@@ -1,5 +1,4 @@
 /** Runs a backup job of any database: one of a kind at a time on a host, with notes for the daemon and for the next run. */
-
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { replaceFile } from '../../host/files/atomic.ts';

@@ -59,7 +59,6 @@ const list = async (ctx: CommandContext): Promise<Exit> =>
 
 const verify = async (ctx: CommandContext): Promise<Exit> => {
   const [id, scratch] = [ctx.args[1], optionText(ctx.options, 'scratch')];
-
   const isDue = optionFlag(ctx.options, 'due');
   if (isDue && (id !== undefined || scratch !== undefined))
     throw new UsageError('--due follows the configuration: leave out the ID and --scratch');

@@ -1,5 +1,4 @@
 /** `agent cutover`: makes a standby cluster writable, compares it with its source, or makes a cluster a standby. */
-
 import type { OverviewReport } from '../../model/overview.ts';
 import { UsageError } from '../../model/usage-error.ts';
 import { cutoverText } from '../../moving-in/report.ts';

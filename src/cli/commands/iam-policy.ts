@@ -1,5 +1,4 @@
 /** `agent iam-policy [--profile P] [--region R]`: prints the least-privilege policy for a configuration's hosts. */
-
 import { UsageError } from '../../model/usage-error.ts';
 import {
   type Command,

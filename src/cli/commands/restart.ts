@@ -1,5 +1,4 @@
 /** `agent restart SERVICE`: asks the daemon or `agent up` for a restart, and waits until the service is ready again. */
-
 import { existsSync } from 'node:fs';
 import { again, poll } from '../../lib/poll.ts';
 import { showDuration } from '../../lib/quantity.ts';

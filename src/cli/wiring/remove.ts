@@ -2,7 +2,6 @@
  * Removes a service that has left the configuration. Each step can be repeated, and the records go last. So a removal that
  * was killed is still shown by `agent status`, and the same command finishes it.
  */
-
 import { loadConfig } from '../../config/load.ts';
 import { footprintOf } from '../../daemon/wiring/footprints.ts';
 import { planRemoval, refuseUnconfirmed } from '../../engine/plan/removal.ts';

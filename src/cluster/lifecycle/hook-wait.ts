@@ -2,7 +2,6 @@
  * Drives an Auto Scaling lifecycle hook: sends heartbeats while this host is not ready, then completes the hook. Without
  * heartbeats a hook ends at its timeout, which is shorter than the copy of a large server. Pure.
  */
-
 import { showDuration } from '../../lib/quantity.ts';
 import type { Facts } from '../../model/facts.ts';
 import { field } from '../../model/fields.ts';

@@ -1,5 +1,4 @@
 /** What the members of a cluster tell each other about the backups in their repository. Pure. */
-
 import * as z from 'zod';
 import type { BackupJobStatus } from '../../model/backup-status.ts';
 import { field } from '../../model/fields.ts';

@@ -1,5 +1,4 @@
 /** What an agent publishes about its Orchestrator. Pure. */
-
 import * as z from 'zod';
 import { field } from '../../model/fields.ts';
 import { declareReport } from '../../model/report.ts';

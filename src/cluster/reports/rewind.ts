@@ -1,5 +1,4 @@
 /** What an agent publishes and notes about a rewind (the rewind rule in docs/internals/protocol.md). Pure. */
-
 import { field } from '../../model/fields.ts';
 import { declareNote } from '../../model/note.ts';
 import { declareReport } from '../../model/report.ts';

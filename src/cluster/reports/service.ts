@@ -1,5 +1,4 @@
 /** The fields that any service may publish. Pure. */
-
 import * as z from 'zod';
 import { field } from '../../model/fields.ts';
 import { declareReport } from '../../model/report.ts';

@@ -1,5 +1,4 @@
 /** What an agent publishes about its ZooKeeper server. Pure. */
-
 import { field } from '../../model/fields.ts';
 import { declareReport } from '../../model/report.ts';
 import { serviceReport } from './service.ts';

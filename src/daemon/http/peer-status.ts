@@ -1,5 +1,4 @@
 /** Answers `/peer`, where the other agents ask for this one's status (the trust rule in docs/internals/protocol.md). */
-
 import { epochAsked } from '../../failover/lease/renewals-granted.ts';
 import { serverReport } from '../../failover/role/server-report.ts';
 import type { PeerStatus } from '../../model/peer.ts';

@@ -2,7 +2,6 @@
  * Asks the primary and its successor what would block a switchover. The inquiry is published in this agent's status, and
  * not saved.
  */
-
 import { type Answers, answersTo } from '../../failover/switchover/blockers.ts';
 import type { Clock } from '../../host/clock/port.ts';
 import type { Wakeups } from '../../host/clock/wakeups.ts';

@@ -1,5 +1,4 @@
 /** Tracks whether this host is about to be lost: to a Spot interruption, a scheduled event or a shutdown. In memory only. */
-
 import type { Clock } from '../../host/clock/port.ts';
 import type { Wakeups } from '../../host/clock/wakeups.ts';
 import { repeat } from '../../lib/poll.ts';

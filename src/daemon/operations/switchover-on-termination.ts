@@ -3,7 +3,6 @@
  * has announced its loss. Retries while it is refused. A started switchover stops writes for a moment, so a failed one is
  * retried with a growing delay. Nothing is saved on disk: a restarted agent sees again that its host is leaving.
  */
-
 import { type Leave, leaveOf } from '../../failover/switchover/announced.ts';
 import type { Clock } from '../../host/clock/port.ts';
 import { doublingMs } from '../../lib/backoff.ts';

@@ -1,5 +1,4 @@
 /** Says which values of the secret this host has applied. A rotation takes its next step by that. */
-
 import type { Snapshot, StatusBoard } from '../../engine/cycle/snapshot.ts';
 import type { KeysStatus, PeerStatus } from '../../model/peer.ts';
 import { lastKnown } from '../../model/reading.ts';

@@ -2,7 +2,6 @@
  * Decides who may ask without a signature, because an agent of an older release may be asking (the trust rule in
  * docs/internals/protocol.md). Only a member's own signed answer shows that its agent is an older one.
  */
-
 import { serviceReport } from '../../cluster/reports/service.ts';
 import { newestVoters } from '../../cluster/voters/listed.ts';
 import { originOf } from '../../failover/lossless/origin.ts';

@@ -3,7 +3,6 @@
  * agent waits for. A `systemctl reload` waits for READY too, so it brings READY forward. Feeds the watchdog only while the
  * loop keeps running.
  */
-
 import type { Clock } from '../../host/clock/port.ts';
 import { defaultTerms } from '../../model/lease.ts';
 

@@ -1,5 +1,4 @@
 /** Checks the volumes of `host.volumes` beside the cycles. A cycle must not wait for them, and a full disk may stall it. */
-
 import type { Clock } from '../../host/clock/port.ts';
 import type { StateHolder } from '../../host/state/holder.ts';
 import { repeat } from '../../lib/poll.ts';

@@ -1,5 +1,4 @@
 /** Builds the saved record of a stage's run, including the backoff after a failure. */
-
 import { backoffMs } from '../../lib/backoff.ts';
 import type { Exit } from '../../model/errors.ts';
 import { withoutNotes } from '../../model/note.ts';

@@ -3,7 +3,6 @@
  * which does not claim while the primary lives (the claim rule). The primary resolves this by claiming a new epoch, because
  * replicas replicate from the holder of the highest one (the reactivation rule in docs/internals/protocol.md). Pure.
  */
-
 import type { ServerAddress } from '../../model/arbiter.ts';
 import type { ClaimEntry, RoleRecord, VotersEntry } from '../../model/roles.ts';
 import { isHere, nameAt } from '../role/address.ts';

@@ -2,7 +2,6 @@
  * Claims without a recovery, when the highest epoch was never activated and its holder will not activate it. The voter with the
  * most transactions claims (the claim rule in docs/internals/protocol.md). Pure.
  */
-
 import { nameOfVoter, quorumOf } from '../../cluster/members/digest.ts';
 import { sameHolder } from '../../cluster/record/epochs.ts';
 import type { ClaimEntry, RoleRecord, Voter, VotersEntry } from '../../model/roles.ts';

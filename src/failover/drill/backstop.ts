@@ -1,5 +1,4 @@
 /** The view of a cluster whose Orchestrator could not replace the primary, so that the agents would elect. Pure. */
-
 import type { Block } from '../../model/drill.ts';
 import { known } from '../../model/reading.ts';
 import { serverReport, serviceOf } from '../role/server-report.ts';

@@ -1,5 +1,4 @@
 /** What a lossless epoch adds to a drill: a successor needs witnesses, and a primary needs replicas that acknowledge. Pure. */
-
 import { nameOfVoter } from '../../cluster/members/digest.ts';
 import type { Block } from '../../model/drill.ts';
 import { lastKnown } from '../../model/reading.ts';

@@ -1,5 +1,4 @@
 /** Ranks the voters that could succeed a lost primary (the election rule in docs/internals/protocol.md). Pure. */
-
 import type { ClaimEntry } from '../../model/roles.ts';
 import { unionOf } from '../lossless/testimony.ts';
 import { receivedIn, type VoterReport, type VoterReports } from '../lossless/voter-reports.ts';

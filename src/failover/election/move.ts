@@ -2,7 +2,6 @@
  * Decides whether the agents move the primary now: because a majority considers it lost, or an operator has requested it (the
  * election rule in docs/internals/protocol.md). Pure.
  */
-
 import { quorumOf } from '../../cluster/members/digest.ts';
 import { clusterStatuses, highestClaim, lastActivated } from '../../cluster/record/epochs.ts';
 import { newestVoters } from '../../cluster/voters/listed.ts';

@@ -3,7 +3,6 @@
  * docs/internals/protocol.md). It is never earlier than that majority's last acknowledgement. It is kept while the epoch is the
  * highest known, because acknowledgements are on disk and still hold if a voter stops answering. In memory only, and pure.
  */
-
 import { quorumOf } from '../../cluster/members/digest.ts';
 import {
   type Acknowledger,

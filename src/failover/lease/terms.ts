@@ -2,7 +2,6 @@
  * The timing of the lease and the fence wait, in ms (the lease rule in docs/internals/protocol.md). All instants are from one host's
  * monotonic clock; instants of different hosts are never compared. Pure.
  */
-
 import type { RolesConfig } from '../../model/config.ts';
 import type { LeaseTerms } from '../../model/lease.ts';
 import { defaultTerms } from '../../model/lease.ts';

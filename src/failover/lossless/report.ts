@@ -1,5 +1,4 @@
 /** What an agent publishes about its server's part in durable commits. Pure. */
-
 import * as z from 'zod';
 import { field } from '../../model/fields.ts';
 

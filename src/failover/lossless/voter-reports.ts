@@ -2,7 +2,6 @@
  * Reads the old primary's and the replicas' reports while the primary moves (the successor rule in docs/internals/protocol.md).
  * Pure.
  */
-
 import { newestVoters } from '../../cluster/voters/listed.ts';
 import type { ClaimEntry, RoleRecord, Voter } from '../../model/roles.ts';
 import { freshServer } from '../role/server-report.ts';

@@ -2,7 +2,6 @@
  * Finds the host that the group has launched in the place of a leaving primary. It is the only one known to outlast an instance
  * refresh, so it gets a vote and then the writes (docs/internals/protocol.md, members and voters). Pure.
  */
-
 import type { MemberList } from '../../model/membership.ts';
 import type { PeerStatus } from '../../model/peer.ts';
 import { lagOf, serverIn } from '../role/server-report.ts';

@@ -2,7 +2,6 @@
  * Refuses adopted data that has no GTIDs. Replication could neither pass it on nor notice that other servers lack it, so its
  * server gets no role. Pure.
  */
-
 import { nameOfVoter } from '../../cluster/members/digest.ts';
 import type { Voter } from '../../model/roles.ts';
 import { freshServer } from './server-report.ts';

@@ -2,7 +2,6 @@
  * Checks that no recovery in Orchestrator stands in the way of making this server writable (the activation rule in
  * docs/internals/protocol.md). Pure.
  */
-
 import type { ArbiterView, SeenRecovery } from '../../model/arbiter.ts';
 import type { ClaimEntry, RoleRecord, VotersEntry } from '../../model/roles.ts';
 import { isHere, nameAt } from './address.ts';

@@ -1,5 +1,4 @@
 /** What an agent publishes about its database server, on which the other agents base their decisions. Pure. */
-
 import * as z from 'zod';
 import { serviceReport } from '../../cluster/reports/service.ts';
 import { field } from '../../model/fields.ts';

@@ -1,5 +1,4 @@
 /** Reads what the primary and its successor have answered to an inquiry before a switchover (docs/failover.md). Pure. */
-
 import type { Facts } from '../../model/facts.ts';
 import type { PeerStatus } from '../../model/peer.ts';
 import { type Inquiry, type Objection, type SwitchoverPlan, stallSeconds } from '../../model/switchover.ts';

@@ -1,5 +1,4 @@
 /** Decides whether the primary may switch over for its own restart. It goes last, so that the writes move once. Pure. */
-
 import { clusterPause } from '../../cluster/pause.ts';
 import { highestClaim } from '../../cluster/record/epochs.ts';
 import { newestVoters } from '../../cluster/voters/listed.ts';

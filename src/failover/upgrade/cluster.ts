@@ -1,5 +1,4 @@
 /** The cluster as an upgrade sees it, and the health gate that comes before each disruptive step. Pure. */
-
 import { clusterPause } from '../../cluster/pause.ts';
 import { activationOf, highestClaim } from '../../cluster/record/epochs.ts';
 import { newestVoters } from '../../cluster/voters/listed.ts';

@@ -1,5 +1,4 @@
 /** Reads the order of an upgrade, and compares versions with it (the upgrade rule in docs/internals/protocol.md). Pure. */
-
 import * as z from 'zod';
 import { lastActivated } from '../../cluster/record/epochs.ts';
 import { parseJson } from '../../lib/json.ts';

@@ -1,5 +1,4 @@
 /** Reads a server's accounts as statements, to copy or compare them. Their tables differ between versions, so no dump has them. */
-
 import type { DialectName } from '../../backup/mysql/full/manifest.ts';
 import type { Session } from '../../host/sql/port.ts';
 import { messageOf } from '../../lib/message.ts';

@@ -1,5 +1,4 @@
 /** `agent restore --begin source`, which the agent runs: fetches the data with which a standby begins. */
-
 import { rm } from 'node:fs/promises';
 import type { JoinOptions, Taking } from '../../backup/mysql/jobs/restore-bootstrap.ts';
 import { fromBackups, needOwn } from '../../backup/mysql/jobs/restore-bootstrap.ts';

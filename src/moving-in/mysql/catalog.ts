@@ -1,5 +1,4 @@
 /** Lists a server's databases, tables, other objects and accounts. */
-
 import type { DialectName } from '../../backup/mysql/full/manifest.ts';
 import { sqlName, type TableName } from '../../backup/mysql/table/definition.ts';
 import type { Session } from '../../host/sql/port.ts';

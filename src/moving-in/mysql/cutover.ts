@@ -1,5 +1,4 @@
 /** Ends a cluster's time as a standby, or begins it. Each is one transaction, and the agent finishes what an interruption leaves. */
-
 import { readingStart } from '../../backup/mysql/table/definition.ts';
 import { withSession } from '../../host/sql/mysql2.ts';
 import type { SqlEndpoint } from '../../host/sql/port.ts';

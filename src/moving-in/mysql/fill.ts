@@ -1,5 +1,4 @@
 /** Makes the first data directory of a standby from a dump of its source. */
-
 import { serverKinds } from '../../backup/mysql/full/kinds.ts';
 import { type Progress, spaceOf, tooFull } from '../../backup/mysql/seed/progress.ts';
 import { versionOf } from '../../backup/mysql/servers/mysql/programs.ts';

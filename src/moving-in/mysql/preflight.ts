@@ -1,5 +1,4 @@
 /** Refuses a source that could not be followed, before its data is read. */
-
 import type { DialectName } from '../../backup/mysql/full/manifest.ts';
 import { sqlName } from '../../backup/mysql/table/definition.ts';
 import type { Session } from '../../host/sql/port.ts';

@@ -2,7 +2,6 @@
  * Copies rows from a session on the source to one on the private server. The dump tools would round each FLOAT, and lose the members
  * of an ENUM that their collation takes for equal.
  */
-
 import {
   type Column,
   columnsOf,

@@ -1,5 +1,4 @@
 /** The jobs of `agent cutover`: what each requires, and what it reports. */
-
 import { join } from 'node:path';
 import type { BackupOptions } from '../../backup/backups.ts';
 import { replaceFile } from '../../host/files/atomic.ts';

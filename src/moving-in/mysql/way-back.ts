@@ -1,5 +1,4 @@
 /** The statements with which a former source replicates from this cluster. Pure. */
-
 import type { DialectName } from '../../backup/mysql/full/manifest.ts';
 import { isBefore } from '../../lib/version.ts';
 import { encodeText } from '../../model/secret.ts';

@@ -2,7 +2,6 @@
  * Holds a stage until the process that was just started has passed its canary. The host keeps its turn meanwhile, and after
  * the stage's timeout the previous files come back. A later failure is left to the checks: a restart would not fix it. Pure.
  */
-
 import { field } from '../../model/fields.ts';
 import { declareNote } from '../../model/note.ts';
 import type { Reading } from '../../model/reading.ts';

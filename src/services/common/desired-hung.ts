@@ -5,7 +5,6 @@
  * themselves. A process that answers is never restarted, whatever the answer: the cause of its problem may be elsewhere. Two
  * notes keep the start of the hang and the past restarts across restarts of the agent.
  */
-
 import * as z from 'zod';
 import { showDuration } from '../../lib/quantity.ts';
 import type { Facts } from '../../model/facts.ts';

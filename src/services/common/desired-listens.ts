@@ -3,7 +3,6 @@
  * next restart, which waits for its turn. If the agent used the new port earlier, every host would seem down and none would
  * get a turn. Pure.
  */
-
 import * as z from 'zod';
 import { field } from '../../model/fields.ts';
 import { declareNote } from '../../model/note.ts';

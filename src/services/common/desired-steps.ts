@@ -1,5 +1,4 @@
 /** Builders for wants that are one step each, with ids that stay the same from plan to plan. Pure. */
-
 import type { RecordEntry } from '../../cluster/record/entries.ts';
 import type { NoteWrites } from '../../model/note.ts';
 import type { StepOf } from '../../model/step.ts';

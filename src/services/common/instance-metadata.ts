@@ -2,7 +2,6 @@
  * Adds `instance_metadata` to a profile. The rule is a drop-in of its own, which systemd applies to a running unit when it
  * reloads. So it never restarts a server.
  */
-
 import { dirname } from 'node:path';
 import { serviceReport } from '../../cluster/reports/service.ts';
 import type { Profile, ProfileInput } from '../../engine/profile/profile.ts';

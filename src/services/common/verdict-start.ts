@@ -1,5 +1,4 @@
 /** What the overview needs to see a restart or a crash between two checks. Pure. */
-
 import { serviceReport } from '../../cluster/reports/service.ts';
 import type { Reading } from '../../model/reading.ts';
 import type { Published } from '../../model/report.ts';

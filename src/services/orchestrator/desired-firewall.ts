@@ -1,5 +1,4 @@
 /** Keeps raft's port, which has neither TLS nor a login, to Orchestrator's user on the members. Pure. */
-
 import { newestVoters } from '../../cluster/voters/listed.ts';
 import type { ProfileInput } from '../../engine/profile/profile.ts';
 import type { Facts } from '../../model/facts.ts';

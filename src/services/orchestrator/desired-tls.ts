@@ -1,5 +1,4 @@
 /** Renders Orchestrator's TLS: its files, settings and unit lines, and what the other members are told. Pure. */
-
 import { raftReport } from '../../cluster/reports/raft.ts';
 import type { JsonObject } from '../../model/json.ts';
 import type { Published } from '../../model/report.ts';

@@ -1,5 +1,4 @@
 /** Decides which agents have a recent status, and which one stands in for the agent on the raft leader's host. */
-
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
 import { staleAfterMs } from '../../model/report.ts';

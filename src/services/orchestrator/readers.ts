@@ -2,7 +2,6 @@
  * Keeps Orchestrator and the read replicas apart. It does not watch them, so it neither waits for one in a recovery nor starts one that
  * an operator has stopped. Their hosts run no Orchestrator, and ask the raft leader's. Pure.
  */
-
 import { isReader } from '../../cluster/readers.ts';
 import { raftReport } from '../../cluster/reports/raft.ts';
 import { newestVoters } from '../../cluster/voters/listed.ts';

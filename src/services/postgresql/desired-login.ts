@@ -1,5 +1,4 @@
 /** Makes the application's user and database, keeps the password as the secret has it, and waits for a real login. Pure. */
-
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
 import { type Secret, scramVerifiers, secretTag, type Text, withDoubts } from '../../model/secret.ts';

@@ -1,5 +1,4 @@
 /** What the agent notes about its PostgreSQL server, besides its role. Pure. */
-
 import { field } from '../../model/fields.ts';
 import { declareNote } from '../../model/note.ts';
 export const loginNote = declareNote('<service>.login', "The login of PostgreSQL's application was set up", {

@@ -1,5 +1,4 @@
 /** Remarks on a durability that is not the one in force: what the change waits for, and what a cluster could have. Pure. */
-
 import { acknowledgersOf, type Reports } from '../../failover/drill/acknowledgers.ts';
 import { reasonsOf } from '../../failover/drill/lossless.ts';
 import { type Durability, isNewCluster, leastVoters } from '../../failover/lossless/origin.ts';

@@ -1,5 +1,4 @@
 /** How the read replicas and the delayed one are shown among the servers. Pure. */
-
 import { serviceReport } from '../../cluster/reports/service.ts';
 import { serverReport } from '../../failover/role/server-report.ts';
 import { showDuration } from '../../lib/quantity.ts';

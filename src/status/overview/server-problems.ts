@@ -1,5 +1,4 @@
 /** What can be wrong with a database server, what would explain it, and the command that fixes it. Pure. */
-
 import { lacksData } from '../../failover/drill/acknowledgers.ts';
 import { serverReport } from '../../failover/role/server-report.ts';
 import type { Problem } from '../../model/overview.ts';

@@ -1,5 +1,4 @@
 /** The remark on an upgrade of the servers that has not ended. Pure. */
-
 import { upgradeClusterOf } from '../../failover/upgrade/cluster.ts';
 import { upgradeStatusReport } from '../../failover/upgrade/order.ts';
 import { upgradeReport, upgradeSentence } from '../../failover/upgrade/report.ts';

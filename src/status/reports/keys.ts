@@ -1,5 +1,4 @@
 /** Where the secret is, and which of its values each member has applied: `agent keys`. It has no value itself. Pure. */
-
 import { countedMembers } from '../../cluster/members/digest.ts';
 import type { HostNames } from '../../cluster/members/names.ts';
 import { serviceReport } from '../../cluster/reports/service.ts';

@@ -1,5 +1,4 @@
 /** `agent upgrade --check`: rehearses an upgrade on a restored backup, beside the live server. */
-
 import { randomBytes } from 'node:crypto';
 import { join, resolve } from 'node:path';
 import type { BackupOptions } from '../../backup/backups.ts';

@@ -1,5 +1,4 @@
 /** An SSM that is behind for as long as it likes: no writer keeps its lease by it (the lease rule in docs/internals/protocol.md). */
-
 import { expect, it } from 'vitest';
 import { decodeRecord, encode } from '../../../src/cluster/record/entries.ts';
 import { requestRenewal } from '../../../src/failover/guard/renewal.ts';

@@ -2,7 +2,6 @@
  * `fencing: fast`: Orchestrator makes the successor writable at once, and for up to a lease two servers may be writable (the
  * fast-fencing rule).
  */
-
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Host } from '../../../lab/bed/index.ts';
 import { describeSeen, faultsOf, type Load, type Seen, startLoad } from '../../../lab/client/load.ts';

@@ -1,5 +1,4 @@
 /** Who can log in to a formed cluster's servers, and how its logins are replaced. */
-
 import { execFile } from 'node:child_process';
 import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,5 +1,4 @@
 /** Restarts a lab's broker with other settings, and tells what its agent makes of that start. */
-
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { JsonObject } from '../../../src/model/json.ts';
 import { servedNote } from '../../../src/services/common/desired-canary.ts';

@@ -1,5 +1,4 @@
 /** `npm run reference`: writes docs/reference. */
-
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { top } from '../architecture/graph.ts';

@@ -1,5 +1,4 @@
 /** docs/reference/reports.md, from the declarations of reports and notes. */
-
 import { join } from 'node:path';
 import * as z from 'zod';
 import type { Fields } from '../../../src/model/fields.ts';

@@ -1,5 +1,4 @@
 /** Looks into the reader's account, and boots an instance of it as far as the emulator can. */
-
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { S3 } from '@aws-sdk/client-s3';

@@ -1,5 +1,4 @@
 /** Three hosts whose agents decide and publish with the real profile. Steps, servers and the switchover are simulated. */
-
 import { upgradeClusterOf } from '../../../src/failover/upgrade/cluster.ts';
 import {
   newerOrder,

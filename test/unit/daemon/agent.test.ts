@@ -1,5 +1,4 @@
 /** The agent keeps what works: a configuration is replaced only by one that can run. */
-
 import { describe, expect, it } from 'vitest';
 import { Agent, type Assembled, type PublishFacts } from '../../../src/daemon/agent.ts';
 import type { Cycle } from '../../../src/engine/cycle/cycle.ts';

@@ -1,5 +1,4 @@
 /** The real guard on a host where anything dies, hangs or comes late: no older writer outlives the arithmetic of the lease rule. */
-
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { fenceEnd } from '../../../src/failover/lease/terms.ts';

@@ -1,5 +1,4 @@
 /** What happens to the lease while something else is under way: a closing, a proof, another epoch. */
-
 import { describe, expect, it } from 'vitest';
 import type { FenceResult } from '../../../src/failover/guard/fence.ts';
 import type { RenewalResult } from '../../../src/failover/lease/decide.ts';

@@ -2,7 +2,6 @@
  * A takeover's successor is open before it claims: its guard closes it when that takes too long (the fencing rule in
  * docs/internals/protocol.md).
  */
-
 import { describe, expect, it } from 'vitest';
 import { takeoverGraceMs as graceMs } from '../../../src/failover/role/types.ts';
 import { systemClock } from '../../../src/host/clock/system.ts';

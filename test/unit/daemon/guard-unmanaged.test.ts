@@ -1,5 +1,4 @@
 /** No service of the configuration speaks of the server that is open here: it is closed all the same, at the latest at its lease's end. */
-
 import { describe, expect, it } from 'vitest';
 import { defaultTerms } from '../../../src/model/lease.ts';
 import { runGuard } from '../../support/failover/run-guard.ts';

@@ -1,5 +1,4 @@
 /** An open server is on a lease: renewed by proofs, closed when they end, told apart from what a person closed. */
-
 import { describe, expect, it } from 'vitest';
 import type { RenewalResult } from '../../../src/failover/lease/decide.ts';
 import { systemClock } from '../../../src/host/clock/system.ts';

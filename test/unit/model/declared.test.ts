@@ -1,5 +1,4 @@
 /** Declared reports and notes. */
-
 import { expect, it } from 'vitest';
 import * as z from 'zod';
 import { field } from '../../../src/model/fields.ts';

@@ -2,7 +2,6 @@
  * The configuration of an open writer's host changes, and then that host is cut off. Its server is closed before a successor
  * opens, and a person reads why; a reload alone never takes the writes away.
  */
-
 import { describe, expect, it } from 'vitest';
 import { fenceEnd } from '../../../src/failover/lease/terms.ts';
 import { defaultTerms } from '../../../src/model/lease.ts';

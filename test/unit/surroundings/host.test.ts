@@ -2,7 +2,6 @@
  * The host around an open writer changes, and then it is cut off, with or without its agent: it is closed before a successor
  * opens, and a person reads why.
  */
-
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';

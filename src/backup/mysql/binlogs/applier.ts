@@ -2,7 +2,6 @@
  * Replays binary logs on restored data in a private server. The server applies them as relay logs, like a replica. A client
  * would stop at statements that failed in part, and at transactions that lie between the two ends of another.
  */
-
 import { basename, join } from 'node:path';
 import { lchown, stat } from '../../../host/files/guarded.ts';
 import type { Row } from '../../../host/sql/port.ts';

@@ -1,5 +1,4 @@
 /** Makes and lists backups for `agent backup`. This runs in a process of its own, never in the daemon. */
-
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { counted } from '../../../lib/style.ts';

@@ -1,5 +1,4 @@
 /** Finds gaps between the stored binary logs and those of this host's server. */
-
 import type { LogsReport } from '../../report/backup-logs.ts';
 import { readReplayRoute } from '../binlogs/plan.ts';
 import { isSamePoint, isUpTo, type Point, parsePoint, showPoint } from '../binlogs/point.ts';

@@ -1,5 +1,4 @@
 /** `agent backup logs`: archives this server's binary logs, starting after the last ones that any host stored. */
-
 import { setPriority } from 'node:os';
 import { messageOf } from '../../../lib/message.ts';
 import { OperatorError } from '../../../model/errors.ts';

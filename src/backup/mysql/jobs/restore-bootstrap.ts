@@ -2,7 +2,6 @@
  * `agent restore --begin` restores the data with which a new cluster starts. `--join` restores it for a new member of a
  * running cluster, which then replicates from the primary. The agent runs both, and moves the data into place.
  */
-
 import { basename, join } from 'node:path';
 import { parseBegin } from '../../../config/begin.ts';
 import { mkdir } from '../../../host/files/guarded.ts';

@@ -1,5 +1,4 @@
 /** Works out what `agent restore` will do, before anything is fetched. */
-
 import type { RestorePlan } from '../../report/restore-plan.ts';
 import type { Plan } from '../binlogs/plan.ts';
 import { limitsOf, type RestoreGoal } from '../binlogs/to.ts';

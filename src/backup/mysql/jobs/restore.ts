@@ -1,5 +1,4 @@
 /** `agent backup verify` and `agent restore`: restore a backup into a separate directory, beside whatever runs here. */
-
 import { resolve } from 'node:path';
 import type { Lock } from '../../../host/lock/agent.ts';
 import { messageOf } from '../../../lib/message.ts';

@@ -2,7 +2,6 @@
  * One run of a job that a timer starts on every host: a backup, the archiving of binary logs, or a verification. The run polls the
  * target, does the work if it is due and this host's turn, and notes what it saw for the daemon.
  */
-
 import type { Lock } from '../../../host/lock/agent.ts';
 import { messageOf } from '../../../lib/message.ts';
 import type { BackupSettings } from '../../../model/backup.ts';

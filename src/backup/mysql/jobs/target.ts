@@ -1,5 +1,4 @@
 /** Opens the backup target that this host's configuration names, with what backup commands need to know about the host. */
-
 import { access, writeFile } from 'node:fs/promises';
 import { setPriority } from 'node:os';
 import { openAgent } from '../../../daemon/wiring/open.ts';

@@ -2,7 +2,6 @@
  * Locks for restoring a backup on this host: one for an operator's command, and one for the scheduled verification. The
  * operator comes first. The verification ends and removes its copy as soon as it sees that an operator needs the disk.
  */
-
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { acquireLock, type Lock } from '../../../host/lock/agent.ts';

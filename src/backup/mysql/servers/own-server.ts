@@ -1,5 +1,4 @@
 /** Runs a private database server. Only this process can reach it, and it ends with this process, even after a crash. */
-
 import { dirname } from 'node:path';
 import { replaceFile } from '../../../host/files/atomic.ts';
 import { stat } from '../../../host/files/guarded.ts';

@@ -2,7 +2,6 @@
  * `agent restore --begin`, which the agent runs for an empty data directory. The data gets its name by one rename, once the
  * recovery is over. So a run that is killed leaves the directory empty, and nothing in the repository.
  */
-
 import { readdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { parseBegin } from '../../../config/begin.ts';

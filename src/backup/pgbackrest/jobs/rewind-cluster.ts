@@ -1,5 +1,4 @@
 /** `agent rewind` for a cluster with pgBackRest. The agents carry it out (the rewind rule in docs/internals/protocol.md). */
-
 import { beginText } from '../../../config/begin.ts';
 import { nextIncarnation } from '../../../model/rewind.ts';
 import type { BackupOptions, RewindRequest } from '../../backups.ts';

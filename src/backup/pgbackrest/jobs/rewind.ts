@@ -2,7 +2,6 @@
  * `agent rewind` with pgBackRest. It restores beside the running server, and hands the data to the agent by one rename. Before that
  * rename a kill changes nothing; after it the agent goes on by itself.
  */
-
 import { readdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { syncDirectory } from '../../../host/files/atomic.ts';

@@ -1,5 +1,4 @@
 /** Runs the server's binary to validate new settings before they replace the current ones. */
-
 import type { Processes } from '../../../host/processes/port.ts';
 import type { Sql } from '../../../host/sql/port.ts';
 import { messageOf } from '../../../lib/message.ts';

@@ -2,7 +2,6 @@
  * Members read the configuration and the secret at different times. A primary changes what exists only if they agree, so that a
  * successor with an older version neither locks clients out nor brings back a password or a privilege. Pure.
  */
-
 import * as z from 'zod';
 import { newestVoters } from '../../../cluster/voters/listed.ts';
 import type { BaseFacts } from '../../../engine/profile/profile.ts';

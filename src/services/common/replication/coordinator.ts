@@ -2,7 +2,6 @@
  * Stage `<service>/voters`: in a cluster without Orchestrator, the primary's agent changes the voters (members and voters in
  * docs/internals/protocol.md). Pure.
  */
-
 import { highestClaim } from '../../../cluster/record/epochs.ts';
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import { serverReport } from '../../../failover/role/server-report.ts';

@@ -1,5 +1,4 @@
 /** Compares what a server is equipped with to what its data and the primary need. Pure. */
-
 import * as z from 'zod';
 import { lastActivated } from '../../../cluster/record/epochs.ts';
 import { seriesOf } from '../../../failover/election/candidates.ts';

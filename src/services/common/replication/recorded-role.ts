@@ -1,5 +1,4 @@
 /** This server's role according to the role record, for health checks and load balancers. Pure. */
-
 import {
   activationOf,
   clusterStatuses,

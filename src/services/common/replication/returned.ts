@@ -2,7 +2,6 @@
  * Adds what an old primary found at its return to the role record, where it outlives the host. It is noted first: once the
  * server replicates or is rebuilt, it cannot be found again. Pure.
  */
-
 import * as z from 'zod';
 import { encode } from '../../../cluster/record/entries.ts';
 import { activationOf } from '../../../cluster/record/epochs.ts';

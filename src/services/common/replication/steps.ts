@@ -1,5 +1,4 @@
 /** Builders for the steps of the protocol that touch no server: entries of the record, and the agent's notes. Pure. */
-
 import type { RecordEntry } from '../../../cluster/record/entries.ts';
 import type { NoteWrites } from '../../../model/note.ts';
 import type { AgentState, EffectRef } from '../../../model/state.ts';

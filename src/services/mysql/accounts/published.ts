@@ -1,5 +1,4 @@
 /** What a member tells the others about its logins. The primary changes the accounts by it. Pure. */
-
 import * as z from 'zod';
 import { serviceReport } from '../../../cluster/reports/service.ts';
 import type { ProfileInput } from '../../../engine/profile/profile.ts';

@@ -1,5 +1,4 @@
 /** Decides from what the members publish how strict the accounts can be, and which are no longer used. Pure. */
-
 import { beganWithData } from '../../../cluster/record/epochs.ts';
 import { serviceReport } from '../../../cluster/reports/service.ts';
 import { isSecureByDefault } from '../../../failover/lossless/origin.ts';

@@ -2,7 +2,6 @@
  * Tracks up to when the other members and the log archive have this server's writes, from the agents' status and from what
  * the backup runs stored.
  */
-
 import { clusterStatuses } from '../../../cluster/record/epochs.ts';
 import { newestVoters } from '../../../cluster/voters/listed.ts';
 import type { BaseFacts, ProfileInput, ServicePorts } from '../../../engine/profile/profile.ts';

@@ -1,5 +1,4 @@
 /** Lists who needs this server's binary logs, and from when on. Pure. */
-
 import { beganWithData, clusterStatuses } from '../../../cluster/record/epochs.ts';
 import type { BaseFacts, ProfileInput } from '../../../engine/profile/profile.ts';
 import { lastKnown } from '../../../model/reading.ts';

@@ -2,7 +2,6 @@
  * Tracks a rebuild: its progress, whether one may start automatically, and whether the old data may still be needed
  * (docs/mysql/operations.md). Pure.
  */
-
 import { activationOf, highestClaim } from '../../../cluster/record/epochs.ts';
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import type { Facts } from '../../../model/facts.ts';

@@ -1,5 +1,4 @@
 /** What a member publishes for those that get their data from it, and for those that keep binary logs for it. Pure. */
-
 import type { ServerReport } from '../../../failover/role/server-report.ts';
 import { serverReport } from '../../../failover/role/server-report.ts';
 import { field } from '../../../model/fields.ts';

@@ -1,5 +1,4 @@
 /** Adds `databases` and `users` to the profile. Without these options it reads and publishes nothing more. */
-
 import { serviceReport } from '../../../cluster/reports/service.ts';
 import type { Profile, ProfileInput } from '../../../engine/profile/profile.ts';
 import type { Facts } from '../../../model/facts.ts';

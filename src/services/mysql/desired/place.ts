@@ -2,7 +2,6 @@
  * Decides when a change of dialect, data directory or socket may take effect. A running server keeps its old ones, and no
  * configuration change abandons the recorded primary's data. Pure.
  */
-
 import { highestClaim, sameHolder } from '../../../cluster/record/epochs.ts';
 import type { BaseFacts } from '../../../engine/profile/profile.ts';
 import { serverReport } from '../../../failover/role/server-report.ts';

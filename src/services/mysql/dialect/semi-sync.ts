@@ -1,5 +1,4 @@
 /** The SQL of semi-synchronous replication in both dialects: how to switch its two sides, and how to read them. Pure. */
-
 import type { Row } from '../../../host/sql/port.ts';
 import { processlist } from '../../../model/processlist.ts';
 import type { Text } from '../../../model/secret.ts';

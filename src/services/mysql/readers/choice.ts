@@ -2,7 +2,6 @@
  * Chooses the delayed replica among the read replicas. Each decides for itself, by what the others publish. Two at once do no
  * harm, and the later one gives way. Pure.
  */
-
 import { countedMembers } from '../../../cluster/members/digest.ts';
 import { isReader } from '../../../cluster/readers.ts';
 import { serverReport } from '../../../failover/role/server-report.ts';

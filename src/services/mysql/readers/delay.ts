@@ -1,5 +1,4 @@
 /** Whether this server is the delayed replica, and what it then publishes and is measured by (docs/mysql/read-replicas.md). Pure. */
-
 import { isReader } from '../../../cluster/readers.ts';
 import { serviceReport } from '../../../cluster/reports/service.ts';
 import type { BaseFacts, ProfileInput } from '../../../engine/profile/profile.ts';

@@ -1,5 +1,4 @@
 /** What comes before a read replica's replication is set up again. Unlike a voter, it is not drained in a failover. Pure. */
-
 import { isReader } from '../../../cluster/readers.ts';
 import { unionOf } from '../../../failover/lossless/testimony.ts';
 import { lastKnown } from '../../../model/reading.ts';

@@ -1,5 +1,4 @@
 /** The write probe, which shows whether the server still commits: it writes one row, through the binary log and fsync. */
-
 import type { WriteProbe } from '../../../model/lease.ts';
 import { processlist } from '../../../model/processlist.ts';
 import type { Text } from '../../../model/secret.ts';

@@ -1,5 +1,4 @@
 /** Has the server's own binary validate the operator's settings: builds the command and interprets its output. Pure. */
-
 import { describeText } from '../../../model/secret.ts';
 import type { AgentState } from '../../../model/state.ts';
 import { validationNote } from '../../../model/validation-note.ts';

@@ -1,5 +1,4 @@
 /** The optional stages of a standby: its primary stays read-only and replicates from the source. Pure. */
-
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import { originOf } from '../../../failover/lossless/origin.ts';
 import { decideRole } from '../../../failover/role/decide.ts';

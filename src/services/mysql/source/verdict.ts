@@ -1,5 +1,4 @@
 /** What the primary of a standby reports about its source: to its peers, and as the check `source`. Pure. */
-
 import { serverReport } from '../../../failover/role/server-report.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { docPage } from '../../../model/remedies.ts';

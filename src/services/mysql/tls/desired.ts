@@ -1,5 +1,4 @@
 /** The wants that write a member's TLS files, and have the running server take them up. Pure. */
-
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { field } from '../../../model/fields.ts';

@@ -1,5 +1,4 @@
 /** What a member tells the others about TLS to the database servers. Each step of a change follows from it. Pure. */
-
 import * as z from 'zod';
 import { serverReport } from '../../../failover/role/server-report.ts';
 import type { ServiceReports } from '../../../model/report.ts';

@@ -1,5 +1,4 @@
 /** Decides which TLS options a replica's receiver is to have, and when wrong ones are corrected. Pure. */
-
 import { serverReport } from '../../../failover/role/server-report.ts';
 import { peerStatus } from '../../../model/peer.ts';
 import type { SourceTls } from '../dialect/tls.ts';

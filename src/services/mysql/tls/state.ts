@@ -1,5 +1,4 @@
 /** Gathers the input of the TLS decisions from the facts, and builds what this member publishes. Pure. */
-
 import * as z from 'zod';
 import { highestClaim } from '../../../cluster/record/epochs.ts';
 import { serviceReport } from '../../../cluster/reports/service.ts';

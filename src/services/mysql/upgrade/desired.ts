@@ -1,5 +1,4 @@
 /** Stage `<service>/upgrade`: saves the newest order, and starts each step in a unit that outlives the agent. Pure. */
-
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import {
   newerOrder,

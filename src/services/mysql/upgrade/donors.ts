@@ -1,5 +1,4 @@
 /** Chooses the donors of a copy while an upgrade leaves the cluster with two versions. Pure. */
-
 import { isUpgraded } from '../../../failover/upgrade/order.ts';
 import type { UpgradeOrder } from '../../../model/upgrade.ts';
 import type { DonorReport } from '../datadir/report.ts';

@@ -1,5 +1,4 @@
 /** Holds the restart of a replica on which all commits depend, because an upgrade has left another voter passive. Pure. */
-
 import { highestClaim } from '../../../cluster/record/epochs.ts';
 import { newestVoters } from '../../../cluster/voters/listed.ts';
 import { serverReport } from '../../../failover/role/server-report.ts';

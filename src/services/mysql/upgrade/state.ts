@@ -1,5 +1,4 @@
 /** This host's part in an upgrade: its next step, and what it publishes. Pure. */
-
 import { upgradeClusterOf } from '../../../failover/upgrade/cluster.ts';
 import { type NextStep, nextStepOf, stepsDone } from '../../../failover/upgrade/next.ts';
 import {

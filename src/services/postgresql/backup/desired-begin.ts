@@ -2,7 +2,6 @@
  * Decides what fills an empty data directory. A unit of its own reads the repository, and restores if `backup.begin` says
  * so. A new database is made only after it has answered that there is no backup. Pure.
  */
-
 import { runtimeDirectory } from '../../../model/places.ts';
 import { type BeginAnswer, backupUnitOf, beginEmpty, notesOf } from '../../../model/repository.ts';
 import type { FileWant, Want } from '../../../model/want.ts';

@@ -1,5 +1,4 @@
 /** Puts the data that `agent rewind` has restored in the place of the server's. Each step follows from what is seen. Pure. */
-
 import { rewindNames } from '../../../model/repository.ts';
 import type { Step } from '../../../model/step.ts';
 import type { Instant } from '../../../model/time.ts';

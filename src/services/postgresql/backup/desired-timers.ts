@@ -86,7 +86,6 @@ export const repositoryWants = (service: string, location: string, { state }: Fa
 /** A member does not wait for its timer when it gets the turn: a failover may have cut a backup short, or another has failed at it. */
 export const turnWants = (service: string, facts: Facts, isRunning: boolean): readonly Want[] => {
   const { state, peers, identity } = facts;
-
   const record = lastKnown(facts.roles)?.value;
   const epoch = (record && lastActivated(record))?.epoch ?? 0;
   const turn = turnIn([backupsReport.own(facts, service), ...backupPeersOf(peers, service).values()]);

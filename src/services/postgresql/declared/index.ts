@@ -1,5 +1,4 @@
 /** Adds `databases` and `users` to the profile of a cluster. Without these options it reads and publishes nothing more. */
-
 import { serviceReport } from '../../../cluster/reports/service.ts';
 import type { BaseFacts, Profile, ServicePorts } from '../../../engine/profile/profile.ts';
 import { isMoving } from '../../../failover/election/outage.ts';

@@ -1,5 +1,4 @@
 /** Whether a server's own rules enforce `allow` and `require_tls`, and whether all members' do. Pure. */
-
 import * as z from 'zod';
 import type { PeerAnswer, PeerStatus } from '../../../model/peer.ts';
 import type { Published } from '../../../model/report.ts';

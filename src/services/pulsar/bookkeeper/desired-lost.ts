@@ -4,7 +4,6 @@
  * bookie's data. Once the group is complete without that bookie, another host makes the remaining copies and removes the
  * cookie. Pure.
  */
-
 import { countedMembers } from '../../../cluster/members/digest.ts';
 import { decideOnce } from '../../../cluster/once.ts';
 import { encode } from '../../../cluster/record/entries.ts';

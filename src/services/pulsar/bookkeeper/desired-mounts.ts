@@ -2,7 +2,6 @@
  * Remembers on the host which directories were on their own volumes. A blank directory on the root disk in such a place
  * means a missing mount, and no new bookie may start there. Pure.
  */
-
 import type { Facts } from '../../../model/facts.ts';
 import { field } from '../../../model/fields.ts';
 import { declareNote } from '../../../model/note.ts';

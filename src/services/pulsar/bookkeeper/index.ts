@@ -1,5 +1,4 @@
 /** Profile `bookkeeper`: one bookie, whose identity goes with its data. */
-
 import { serviceReport } from '../../../cluster/reports/service.ts';
 import type { Profile } from '../../../engine/profile/profile.ts';
 import { known, lastKnown, unknown } from '../../../model/reading.ts';

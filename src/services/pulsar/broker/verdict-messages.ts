@@ -1,5 +1,4 @@
 /** Checks that the cluster's clients can find a broker that accepts and delivers their messages. Pure. */
-
 import { serviceReport } from '../../../cluster/reports/service.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';

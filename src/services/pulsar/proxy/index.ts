@@ -1,5 +1,4 @@
 /** Profile `pulsar-proxy`: one address for clients that cannot reach the brokers. */
-
 import { serviceReport } from '../../../cluster/reports/service.ts';
 import type { Profile } from '../../../engine/profile/profile.ts';
 import { portsOf } from '../broker/options.ts';

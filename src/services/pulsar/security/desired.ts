@@ -1,5 +1,4 @@
 /** Turns the decision on a service's posture into its files, and into the stage `<service>/security`. Pure. */
-
 import { leavingBecause } from '../../../cluster/lifecycle/leaving.ts';
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import type { Facts } from '../../../model/facts.ts';

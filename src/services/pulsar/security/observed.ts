@@ -1,5 +1,4 @@
 /** What is observed of a service's TLS and tokens, and what its agent remembers and publishes about them. Pure. */
-
 import * as z from 'zod';
 import type { Facts } from '../../../model/facts.ts';
 import { field } from '../../../model/fields.ts';

@@ -1,5 +1,4 @@
 /** The Pulsar services on all hosts of the cluster, with the postures that their agents publish. Pure. */
-
 import { serviceReport } from '../../../cluster/reports/service.ts';
 import type { AgentConfig } from '../../../model/config.ts';
 import type { Facts } from '../../../model/facts.ts';

@@ -2,7 +2,6 @@
  * Gives a profile of Pulsar TLS and tokens. The profile itself only sees further settings and files, connections that are
  * secure where they have to be, and a token in the secret. Where neither is or was in use, nothing more is loaded.
  */
-
 import type {
   BaseFacts,
   Check,

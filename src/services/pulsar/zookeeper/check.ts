@@ -1,5 +1,4 @@
 /** The ZooKeeper health checks: queries this host's server, and evaluates the answers. */
-
 import { zookeeperReport } from '../../../cluster/reports/zookeeper.ts';
 import type { BaseFacts, Check, ProfileInput } from '../../../engine/profile/profile.ts';
 import { lastKnown } from '../../../model/reading.ts';

@@ -1,5 +1,4 @@
 /** Declares the ZooKeeper unit, and when it may be restarted: followers first, the leader last. */
-
 import type { Facts } from '../../../model/facts.ts';
 import { field } from '../../../model/fields.ts';
 import { declareNote } from '../../../model/note.ts';

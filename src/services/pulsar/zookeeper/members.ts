@@ -1,5 +1,4 @@
 /** Builds a view of the ensemble from the role record and the reports of its members' agents. Pure. */
-
 import { zookeeperReport } from '../../../cluster/reports/zookeeper.ts';
 import { holdersOf, slotCount } from '../../../cluster/slots/claim.ts';
 import type { Facts } from '../../../model/facts.ts';

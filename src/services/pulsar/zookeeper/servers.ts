@@ -1,5 +1,4 @@
 /** Finds the ZooKeeper servers for another service: those that its option names, or this cluster's own ensemble. Pure. */
-
 import * as z from 'zod';
 import { holdersOf, slotCount } from '../../../cluster/slots/claim.ts';
 import type { AgentConfig } from '../../../model/config.ts';

@@ -1,5 +1,4 @@
 /** The servers of a Pulsar cluster, each as its agent reports it. Pure. */
-
 import { serviceReport } from '../../../cluster/reports/service.ts';
 import { zookeeperReport } from '../../../cluster/reports/zookeeper.ts';
 import type { FailingCheck } from '../../../model/peer.ts';

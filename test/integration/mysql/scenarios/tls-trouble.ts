@@ -1,5 +1,4 @@
 /** A lossless cluster that requires TLS gets its primary back when the secret or its certificates fail it. */
-
 import { readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { reveal } from '../../../../src/host/reveal.ts';

@@ -1,5 +1,4 @@
 /** The time that a backlog will take, from what was applied between passes. */
-
 import { expect, it } from 'vitest';
 import { Backlogs } from '../../../../src/daemon/status/backlogs.ts';
 import { serverReport } from '../../../../src/failover/role/server-report.ts';

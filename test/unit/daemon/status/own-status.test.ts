@@ -1,5 +1,4 @@
 /** What this agent tells the others: nothing that it does not know, nothing of another incarnation. */
-
 import { describe, expect, it } from 'vitest';
 import { ownStatus } from '../../../../src/daemon/status/own-status.ts';
 import { serverReport } from '../../../../src/failover/role/server-report.ts';

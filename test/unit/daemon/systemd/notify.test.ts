@@ -1,5 +1,4 @@
 /** systemd hears READY once, after a converged cycle or a reload. */
-
 import { describe, expect, it } from 'vitest';
 import { reloadPatienceMs, Supervision } from '../../../../src/daemon/systemd/notify.ts';
 import { defaultTerms } from '../../../../src/model/lease.ts';

@@ -1,5 +1,4 @@
 /** What each kind of step does, records, and says when it fails. */
-
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { Sql } from '../../../../src/host/sql/port.ts';
 import { Secret } from '../../../../src/model/secret.ts';

@@ -1,5 +1,4 @@
 /** One round of questions: whatever fails is unknown with its last good answer, and nobody acts on an empty one. */
-
 import { describe, expect, it } from 'vitest';
 import { encode } from '../../../../src/cluster/record/entries.ts';
 import { Collector } from '../../../../src/engine/facts/collect.ts';

@@ -1,5 +1,4 @@
 /** A reload of the configuration while everything outside is silent: what was read goes on to count. */
-
 import { describe, expect, it } from 'vitest';
 import { encode } from '../../../../src/cluster/record/entries.ts';
 import { Collector } from '../../../../src/engine/facts/collect.ts';

@@ -1,5 +1,4 @@
 /** Who may claim the next epoch, and what keeps one from it (the claim rule in docs/internals/protocol.md). */
-
 import { describe, expect, it } from 'vitest';
 import { holderTerms } from '../../../../src/failover/lease/terms.ts';
 import { decideRole } from '../../../../src/failover/role/decide.ts';

@@ -1,5 +1,4 @@
 /** The lease while its agent restarts: who renews it, for how long, and what the next agent makes of that. */
-
 import { describe, expect, it } from 'vitest';
 import {
   afterRenewal,

@@ -1,5 +1,4 @@
 /** A writer whose disk stands still is found by its silence, and by nothing else. */
-
 import { describe, expect, it } from 'vitest';
 import { Prober, seenWritable, stalledMs } from '../../../../src/failover/guard/write-probe.ts';
 import { systemClock } from '../../../../src/host/clock/system.ts';

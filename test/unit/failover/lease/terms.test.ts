@@ -1,5 +1,4 @@
 /** The arithmetic of the lease rule over clocks, drifts, pauses and delays: an old writer is silent before the new one opens. */
-
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {

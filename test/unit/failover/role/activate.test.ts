@@ -1,5 +1,4 @@
 /** When the holder of the highest epoch opens (the opening, lease, store-outage and fast-fencing rules in docs/internals/protocol.md). */
-
 import { describe, expect, it } from 'vitest';
 import { fenceEnd, formerTerms, holderTerms, termsOf } from '../../../../src/failover/lease/terms.ts';
 import { decideRole } from '../../../../src/failover/role/decide.ts';

@@ -2,7 +2,6 @@
  * A writer that stays closed while its server lives is taken over from, once; then a person is told (the fencing rule in
  * docs/internals/protocol.md).
  */
-
 import { describe, expect, it } from 'vitest';
 import type { Facts } from '../../../../src/model/facts.ts';
 import { known } from '../../../../src/model/reading.ts';

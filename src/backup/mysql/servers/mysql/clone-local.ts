@@ -1,5 +1,4 @@
 /** Makes the running server clone its data into a local directory, because CLONE cannot write to a stream. */
-
 import type { Row, Sql } from '../../../../host/sql/port.ts';
 import { messageOf } from '../../../../lib/message.ts';
 import { again, poll, repeat } from '../../../../lib/poll.ts';

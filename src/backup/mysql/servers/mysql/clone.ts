@@ -2,7 +2,6 @@
  * Clones another MySQL server's data into a separate directory. CLONE needs a running local server, so a blank private one
  * is started next to the copy and is gone afterwards. The donor stores nothing on its own disk.
  */
-
 import { join } from 'node:path';
 import type { Row, Sql, SqlEndpoint } from '../../../../host/sql/port.ts';
 import { repeat } from '../../../../lib/poll.ts';

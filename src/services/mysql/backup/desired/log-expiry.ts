@@ -2,7 +2,6 @@
  * Stage `<service>/log-expiry`: turns the server's own expiry of binary logs off, and purges the logs that are no longer needed. It
  * is separate from the role stage, which does not wait for it. Pure.
  */
-
 import { isDeepStrictEqual } from 'node:util';
 import type { ProfileInput } from '../../../../engine/profile/profile.ts';
 import type { Facts } from '../../../../model/facts.ts';

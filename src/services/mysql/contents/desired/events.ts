@@ -4,7 +4,6 @@
  * A read-only server has its scheduler off. It is turned on once each time the server becomes writable, so a person's
  * SET GLOBAL event_scheduler on the primary holds until the server is fenced or restarts.
  */
-
 import * as z from 'zod';
 import { declareNote } from '../../../../model/note.ts';
 import type { Want } from '../../../../model/want.ts';

@@ -1,5 +1,4 @@
 /** Keeps remote accounts of a new MariaDB cluster from holding READ_ONLY ADMIN, with which they could write on a replica. Pure. */
-
 import { originOf } from '../../../../failover/lossless/origin.ts';
 import { isAtLeast } from '../../../../lib/version.ts';
 import { field } from '../../../../model/fields.ts';

@@ -3,7 +3,6 @@
  * give a copy. Each pass checks that again during the fetch, and once more before the backup is used, because the primary may
  * have changed. If the backup is rejected, the reason is noted and the member gets a copy instead. Pure.
  */
-
 import { highestClaim } from '../../../../cluster/record/epochs.ts';
 import type { ProfileInput } from '../../../../engine/profile/profile.ts';
 import { showMoment } from '../../../../lib/moment.ts';

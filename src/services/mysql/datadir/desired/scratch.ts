@@ -1,5 +1,4 @@
 /** Types and steps shared by all ways of filling an empty data directory. Pure. */
-
 import { sha256 } from '../../../../lib/sha256.ts';
 import type { Facts } from '../../../../model/facts.ts';
 import { field } from '../../../../model/fields.ts';

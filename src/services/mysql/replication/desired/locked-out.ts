@@ -3,7 +3,6 @@
  * former one. Each waiting commit keeps its connection until a replica acknowledges, so that state never ends by itself. Killing
  * single connections would not do: MariaDB answers other waiting commits with OK then. Pure.
  */
-
 import { activationOf, highestClaim, sameHolder } from '../../../../cluster/record/epochs.ts';
 import { serverReport } from '../../../../failover/role/server-report.ts';
 import type { Facts } from '../../../../model/facts.ts';

@@ -2,7 +2,6 @@
  * Frees commits that wait for an acknowledgement which was lost on its way. A replica never repeats one, not even when it
  * reconnects. Pure.
  */
-
 import { freshServer } from '../../../../failover/role/server-report.ts';
 import { doublingMs } from '../../../../lib/backoff.ts';
 import { field } from '../../../../model/fields.ts';

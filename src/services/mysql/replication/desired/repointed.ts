@@ -2,7 +2,6 @@
  * Handles a replica that was repointed within an epoch. Orchestrator moves replicas under a successor before the record
  * names it. If that successor never claims an epoch, they are left replicating from a server that is not the primary.
  */
-
 import { isDeepStrictEqual } from 'node:util';
 import { isRunning, unsettled } from '../../../../failover/role/evidence.ts';
 import { serverReport } from '../../../../failover/role/server-report.ts';

@@ -1,5 +1,4 @@
 /** Switches whether this server's commits wait for replicas (docs/durability.md). Only a primary's may. Pure. */
-
 import { highestClaim } from '../../../../cluster/record/epochs.ts';
 import { serverReport } from '../../../../failover/role/server-report.ts';
 import { lastKnown } from '../../../../model/reading.ts';

@@ -1,5 +1,4 @@
 /** Carries out the steps of the real driver of PostgreSQL. A step that the model does not know fails the test. */
-
 import { basename } from 'node:path';
 import { decideAcknowledgement } from '../../../../../src/failover/role/acknowledge.ts';
 import { decideRole } from '../../../../../src/failover/role/decide.ts';

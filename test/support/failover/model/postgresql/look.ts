@@ -1,5 +1,4 @@
 /** Turns the model into the facts and the observation that the real driver of PostgreSQL takes. */
-
 import { trackElection } from '../../../../../src/failover/election/outage.ts';
 import { leaseEnd } from '../../../../../src/failover/lease/terms.ts';
 import type { RoleInput } from '../../../../../src/failover/role/types.ts';

@@ -1,5 +1,4 @@
 /** The world of commits with PostgreSQL's servers. Its agents run the real driver, from the observation to the steps. */
-
 import type { RoleInput } from '../../../../../src/failover/role/types.ts';
 import type { Want } from '../../../../../src/model/want.ts';
 import { unattachedNote } from '../../../../../src/services/common/replication/notes.ts';

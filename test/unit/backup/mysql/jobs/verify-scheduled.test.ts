@@ -1,5 +1,4 @@
 /** A timed proof: what it notes however it ends, and whom it gives way to. */
-
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';

@@ -1,5 +1,4 @@
 /** What an empty data directory is filled with, by what the others say. */
-
 import { describe, expect, it } from 'vitest';
 import type { JsonObject } from '../../../../../src/model/json.ts';
 import { known, unknown } from '../../../../../src/model/reading.ts';

@@ -1,5 +1,4 @@
 /** Which server its agent keeps on a lease: one that takes writes, or is about to; and that none opens without. */
-
 import { describe, expect, it } from 'vitest';
 import type { Facts } from '../../../../../src/model/facts.ts';
 import type { LeaseView } from '../../../../../src/model/lease.ts';

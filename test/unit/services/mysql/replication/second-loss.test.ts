@@ -1,5 +1,4 @@
 /** The successor is lost before the old primary has repaired itself. */
-
 import { describe, expect, it } from 'vitest';
 import { serverReport } from '../../../../../src/failover/role/server-report.ts';
 import type { Facts } from '../../../../../src/model/facts.ts';

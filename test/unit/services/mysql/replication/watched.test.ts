@@ -1,5 +1,4 @@
 /** For how long the agent has seen the GTIDs of its server only grow. */
-
 import { expect, it } from 'vitest';
 import { copiesReport } from '../../../../../src/services/mysql/datadir/report.ts';
 import { mariadb } from '../../../../../src/services/mysql/dialect/mariadb.ts';

@@ -1,5 +1,4 @@
 /** A broker with TLS and tokens through its whole profile: from its files and its unit to its wants. */
-
 import { expect, it } from 'vitest';
 import { reveal } from '../../../../../src/host/reveal.ts';
 import { emptyState } from '../../../../../src/model/state.ts';

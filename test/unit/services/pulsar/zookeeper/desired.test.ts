@@ -1,5 +1,4 @@
 /** What a server's stage wants, from the first boot to a reboot without the store. */
-
 import { describe, expect, it } from 'vitest';
 import type { Facts } from '../../../../../src/model/facts.ts';
 import { known, unknown } from '../../../../../src/model/reading.ts';

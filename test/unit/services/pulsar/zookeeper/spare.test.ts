@@ -1,5 +1,4 @@
 /** A group with more members than ZooKeeper servers. */
-
 import { describe, expect, it } from 'vitest';
 import { serviceReport } from '../../../../../src/cluster/reports/service.ts';
 import type { Facts } from '../../../../../src/model/facts.ts';

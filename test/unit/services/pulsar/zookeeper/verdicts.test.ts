@@ -1,5 +1,4 @@
 /** What is said of an ensemble that its agents saw at different moments, and of one server. */
-
 import { describe, expect, it } from 'vitest';
 import type { BaseFacts } from '../../../../../src/engine/profile/profile.ts';
 import { known, unknown } from '../../../../../src/model/reading.ts';
