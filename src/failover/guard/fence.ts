@@ -28,7 +28,7 @@ export interface FenceResult {
   readonly ms: number;
 }
 
-/** The part of the deadline reserved for the kill, which is a call of systemctl, ms. */
+/** The part of the deadline reserved for the kill, ms. */
 const killMs = 300;
 
 /** A signal that never aborts: fencing goes on even if the agent is stopping. */

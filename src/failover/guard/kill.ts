@@ -2,6 +2,7 @@
 
 import { complaint, succeeded } from '../../host/processes/failed.ts';
 import type { Processes } from '../../host/processes/port.ts';
+import { isStartRunning, killStart } from '../../host/units/kill-start.ts';
 import type { Units } from '../../host/units/port.ts';
 import { OperatorError } from '../../model/errors.ts';
 import { hasEnded } from '../../model/units.ts';
@@ -15,10 +16,12 @@ export const serverKiller =
   async (server, limits) => {
     const { unit, start } = server;
     const brief = { ...limits, deadlineMs: limits.deadlineMs / 2 };
-    const [seen] = await units.states([unit], brief).catch(() => []);
+    const [seen] = isStartRunning(unit, start) ? [] : await units.states([unit], brief).catch(() => []);
     // A stopped server writes nothing. A restarted one is read-only, and may be in the middle of crash recovery.
     if (hasEnded(seen, start)) return;
     const keep = await read?.(server, limits);
+    // This is sent even after the deadline. systemd is asked only where the start's processes cannot be found.
+    if (killStart(unit, start)) return keep?.();
     const result = await processes.run(['systemctl', 'kill', '--signal=KILL', '--', unit], {}, limits);
     if (succeeded(result)) return keep?.();
     throw new OperatorError(
