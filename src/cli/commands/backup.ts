@@ -106,17 +106,17 @@ export const command: Command = {
     'open FOLDER [--key-file FILE]',
   ],
   about:
-    'Backups are stored at services.mysql.options.backup.target. They are compressed, and encrypted if\n' +
-    'the secret has the key "backup-encryption". For PostgreSQL, pgBackRest does the work with the\n' +
-    'options of that service, and the logs are the WAL.\n\n' +
+    'Backups are stored at the service\'s option backup.target. They are compressed, and encrypted if\n' +
+    'the secret has the key "backup-encryption". The logs are MySQL\'s binary logs, or the WAL of\n' +
+'PostgreSQL, for which pgBackRest does the work.\n\n' +
     '"now" backs up this host\'s server, preferably a replica, and prunes old backups according to\n' +
-    'backup.keep. "logs" archives the new binary logs, which agent restore --to replays. "verify"\n' +
+    'backup.keep. "logs" archives the new logs, which agent restore --to replays. "verify"\n' +
     'restores the newest backup, or the one whose id begins with ID, starts a read-only server without\n' +
     'networking on it, and reads every table. It exits 1 if the backup is unusable.\n\n' +
     'If a run is interrupted, the next one removes what it left behind.',
   actions: {
     now: "back up this host's server",
-    logs: "archive the new binary logs of this host's server",
+    logs: "archive the new logs of this host's server",
     list: 'list the backups, the time span that they cover, and those that cannot be restored',
     verify: 'restore a backup into a scratch directory and check it',
     open: 'decrypt and decompress a backup from a local folder to standard output',

@@ -11,7 +11,7 @@ export interface Space {
 
 /**
  * Files below the root that the adapter was made for (`--root`). Paths are absolute below that root. All but `exists`,
- * `changedAt` and `space` reject with `UntrustedLink` if root would have to follow another user's link.
+ * `changedAt`, `createdAt` and `space` reject with `UntrustedLink` if root would have to follow another user's link.
  */
 export interface Files {
   /** Reads a path's metadata and hash. Never throws for an absent path, and does not follow a final link. */
@@ -20,6 +20,8 @@ export interface Files {
   exists(path: string): Promise<boolean>;
   /** The mtime in ms since 1970, without reading the content; undefined when absent. That of a link, unless it is followed. */
   changedAt(path: string, link?: { readonly follow: true }): Promise<number | undefined>;
+  /** When the file was made, which a package's mtime does not tell. Undefined when absent; 0 if the file system does not know. */
+  createdAt(path: string): Promise<number | undefined>;
   /** Hex sha256 of the text with its secrets revealed. Nothing is written. */
   fingerprint(content: Text): string;
   /**

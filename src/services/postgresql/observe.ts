@@ -162,10 +162,10 @@ const isListening = async (port: number, { lines }: ServicePorts, ctx: CallConte
   return !['refused', 'unreachable', 'unconnected'].includes(kind);
 };
 
-/** dpkg renames a new file over the program, and keeps the package's mtime. */
-const runsDeletedProgram = async (pid: number | undefined, files: Files): Promise<boolean> => {
-  const maps = pid === undefined ? undefined : await files.read(`/proc/${pid}/maps`).catch(() => undefined);
-  return /\/bin\/postgres \(deleted\)$/m.test(maps ?? '');
+/** dpkg renames a new file over the program. systemd tells whole seconds, and a time in the future is a wrong clock's. */
+const isProgramNewer = async ({ bin }: Binaries, startedAt: number | undefined, now: number, files: Files): Promise<boolean> => {
+  const createdAt = (await files.createdAt(`${bin}/postgres`).catch(() => undefined)) ?? 0;
+  return startedAt !== undefined && createdAt > startedAt + 1_000 && createdAt < now;
 };
 
 export const observe = async (
@@ -211,7 +211,8 @@ export const observe = async (
   const isReplaced =
     isUp &&
     !input.options.replication &&
-    (await runsDeletedProgram(lastKnown(unit)?.value.mainPid, ports.files));
+    binaries !== undefined &&
+ (await isProgramNewer(binaries, lastKnown(unit)?.value.startedAt, at.wall, ports.files));
   const absent = binaries && (await missingPreloads(input, binaries, ports, ctx));
   return {
     unit,

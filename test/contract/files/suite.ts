@@ -35,6 +35,8 @@ export const filesContract = (name: string, make: () => Promise<FilesSubject>): 
       expect(await files.exists(`${path}/not`)).toBe(false);
       expect(await files.changedAt(path)).toBe((await files.inspect(path)).changedAt);
       expect(await files.changedAt(`${path}/not`)).toBeUndefined();
+      expect(await files.createdAt(path)).toBeLessThanOrEqual(Number(await files.changedAt(path)));
+      expect(await files.createdAt(`${path}/not`)).toBeUndefined();
     });
 
     it('an absent path is an answer', async () => {

@@ -190,7 +190,8 @@ describe('PostgreSQL on a host', { timeout: 300_000 }, () => {
 
   it('does not go on running a program that apt has replaced', async () => {
     await sh('DEBIAN_FRONTEND=noninteractive apt-get install --yes --reinstall postgresql-15 2>&1');
-    await converge();
+    // Only the daemon runs in the sandbox.
+    await sh('systemctl start hostkeel && systemctl stop hostkeel');
     expect(await sh(`readlink /proc/$(head -1 ${data}/postmaster.pid)/exe`)).toMatch(/\/postgres$/);
     expect(await converge()).toContain('converged: nothing to do');
   });

@@ -1,4 +1,6 @@
 /** The built launcher as hostkeel-close.service runs it, with a lease, a server and a systemctl of the test's choice. */
+import { createConnection } from 'mysql2/promise';
+import { vi } from 'vitest';
 import { type ChildProcess, execFile, execFileSync, spawn } from 'node:child_process';
 import {
   copyFileSync,
@@ -127,6 +129,8 @@ export const openServer = async ({ directory, socket }: Close): Promise<ChildPro
   );
   const [program = '', ...argv] = server(config);
   const child = spawn(program, argv, { stdio: 'ignore' });
-  while (!existsSync(socket)) await new Promise((resolve) => setTimeout(resolve, 50));
+  // The socket exists before the server listens on it.
+  const logIn = async () => (await createConnection({ socketPath: socket, user: 'root' })).end();
+  await vi.waitFor(logIn, { timeout: 120_000, interval: 50 });
   return child;
 };

@@ -61,6 +61,10 @@ export class FakeFiles implements Files {
     return this.tree.get(path)?.changedAt;
   }
 
+  createdAt(path: string): Promise<number | undefined> {
+    return this.changedAt(path);
+  }
+
   fingerprint(content: NewFile['content']): string {
     return sha256(reveal(content));
   }

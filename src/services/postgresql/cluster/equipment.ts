@@ -9,8 +9,10 @@ import { socketOf } from '../places.ts';
 import { limitSettings } from './program.ts';
 import { draining, roleSettings } from './role-settings.ts';
 
-/** These follow from a member's role, or from its free disk. */
+/** These follow from a member's role, its backups or its free disk. */
 const ofRole = [
+  'archive_mode',
+  'archive_command',
   ...roleSettings,
   ...limitSettings,
   ...Object.keys(draining),

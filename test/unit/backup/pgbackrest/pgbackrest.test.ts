@@ -108,6 +108,11 @@ describe('after a rewind', () => {
     expect(route(id, time)).toEqual(wanted);
   });
 
+  it('a moment in the future is refused before anything is fetched', () => {
+    const to = { moment: Date.now() + 60_000 };
+    expect(() => routeAmong({ repository }, both, [], { id: undefined, to })).toThrow('is in the future');
+  });
+
   it('a backup of what was given up is refused for a later moment', () => {
     expect(() => route('aF_bI', '24T13:00:00')).toThrow(
       'given up when the database was rewound, at 2026-12-24 12:00:00',
