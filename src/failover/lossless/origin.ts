@@ -4,9 +4,9 @@ import type { Origin, RoleRecord } from '../../model/roles.ts';
 
 /**
  * The generation of defaults of a cluster that forms now. 1: lossless commits. 2: backups are verified, too. 3: TLS. 4: a standby
- * needs the variables of its source.
+ * needs the variables of its source. 5: a primary that cannot commit is replaced, and the agents perform switchovers.
  */
-export const currentDefaults = 4;
+export const currentDefaults = 5;
 
 export type Durability = 'lossless' | 'semi-sync' | 'async';
 

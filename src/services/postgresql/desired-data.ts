@@ -1,5 +1,6 @@
 /** Decides whose data a folder holds, and creates the data once. Never deletes anything but its own half-made work. Pure. */
 import { createHash } from 'node:crypto';
+import { currentDefaults } from '../../failover/lossless/origin.ts';
 import type { Facts } from '../../model/facts.ts';
 import { rewindNames } from '../../model/repository.ts';
 import type { FileWant, RefuseWant, Want } from '../../model/want.ts';
@@ -9,7 +10,7 @@ import { ownerOf } from '../common/places.ts';
 import { refuse, waitFor } from '../common/wants.ts';
 import { listed } from './desired-software.ts';
 import { fileNames } from './edits.ts';
-import { type DataMarker, type Disk, hardenedDefaults, type Observed } from './observed.ts';
+import type { DataMarker, Disk, Observed } from './observed.ts';
 import { type Input, superuser } from './options.ts';
 import { type Binaries, placesOf } from './places.ts';
 
@@ -132,7 +133,7 @@ export const createWants = (input: Input, facts: Facts, { bin }: Binaries): read
     profile: 'postgresql',
     service,
     id: uniqueOf(facts, data).toString('hex'),
-    defaults: hardenedDefaults,
+    defaults: currentDefaults,
   };
   const initdb = [`${bin}/initdb`, `--username=${superuser}`, '--auth=reject', '--data-checksums'];
   return [

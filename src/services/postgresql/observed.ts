@@ -22,7 +22,7 @@ export interface DataMarker {
   readonly defaults?: number;
 }
 
-/** The generation of data that is made now. Its cluster's members verify each other, and may not reach the instance metadata. */
+/** From this generation of data on, a cluster's members verify each other, and may not reach the instance metadata. */
 export const hardenedDefaults = 4;
 
 export const isNewData = ({ defaults = 0 }: DataMarker): boolean => defaults >= 3;

@@ -229,7 +229,7 @@ describe('a cluster that begins with data', () => {
 
   it('is new if no agent has had that data', () => {
     expect(originOfData(by.server(), by.marker('i-1', { adopted: true }))).toEqual({
-      defaults: 4,
+      defaults: 5,
       adopted: true,
     });
   });
