@@ -1,4 +1,6 @@
 /** All that the daemon does again and again, by name. A loop that fails ends the daemon. */
+import type { ReplicaWatchDeps } from './replica-watch.ts';
+import { watchReplicas } from './replica-watch.ts';
 import type { StatusBoard } from '../engine/cycle/snapshot.ts';
 import type { Guard } from '../failover/guard/guard.ts';
 import type { Log } from '../model/log.ts';
@@ -16,7 +18,7 @@ import type { VolumeWatch } from './volumes/watch.ts';
 
 type Loops = { readonly [name: string]: (signal: AbortSignal) => Promise<void> | undefined };
 
-export interface LoopParts extends DepartureDeps, Pick<PrimaryWatchDeps, 'proofs'> {
+export interface LoopParts extends DepartureDeps, Pick<PrimaryWatchDeps, 'proofs'>, Pick<ReplicaWatchDeps, 'peers' | 'serving'> {
   readonly log: Log;
   readonly agent: RunningAgent;
   readonly board: StatusBoard;
@@ -66,6 +68,7 @@ export const runLoops = async (
       "an upgrade's switchover": (until) => upgrade.watch(board, until),
       notifications: (until) => alerts.run(until),
       "the primary's silence": (until) => watchPrimary(parts, until),
+      "the replicas' state": (until) => watchReplicas(parts, until),
       'growing volumes': (until) => volumes?.run(until),
       'departure from the group': (until) => watchDeparture(parts, until),
       "the cloud's notices": (until) =>

@@ -240,7 +240,7 @@ export const runDaemon = async (deps: DaemonDeps, signal: AbortSignal): Promise<
     inbox,
   });
   const ticks = (until: AbortSignal) => keepTicking(supervision, paths.runtime, readAgain, until);
-  const parts = { ...deps, board, wakeups, cycles, guard, ticks, upgrade, alerts, notices, termination };
+  const parts = { ...deps, board, wakeups, cycles, guard, ticks, upgrade, alerts, notices, termination, serving: view.serving };
   try {
     await runLoops(parts, signal, () => supervision.stopping());
   } finally {

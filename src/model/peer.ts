@@ -159,6 +159,8 @@ export interface PeerAnswer {
   /** Absent when it did not answer; `because` says why. */
   readonly status?: PeerStatus;
   readonly because?: string;
+  /** Its host is up, and no agent listens there. */
+  readonly isRefused?: true;
 }
 
 /** A peer's status, however old. Undefined if it did not answer. */

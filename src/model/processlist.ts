@@ -1,8 +1,8 @@
 /** The server's connections, as a table for the SQL of both dialects. Pure. */
 
 /** A statement's text may hold any bytes. As latin1 they are always valid, and its keywords stay as they are. */
-const columns = (user: string): string =>
-  `id, ${user} AS user, command, time, state, CONVERT(CAST(info AS BINARY) USING latin1) AS info`;
+const columns = (user: string, more: string): string =>
+  `id, ${more}${user} AS user, command, time, state, CONVERT(CAST(info AS BINARY) USING latin1) AS info`;
 
 /** The Performance Schema lists a running event as `system user`, like replication's threads. It is a client. */
 const userOrEvent = "IF(name = 'thread/sql/event_worker', 'event', user)";
@@ -12,6 +12,11 @@ const userOrEvent = "IF(name = 'thread/sql/event_worker', 'event', user)";
  * binary data. So the Performance Schema's table is read wherever that is on. It lacks connections that have not logged in,
  * and does not show the command `Killed`. MariaDB skips the comment.
  */
-export const processlist = `(SELECT ${columns('user')} FROM information_schema.processlist
-  /*!80022 WHERE NOT @@global.performance_schema UNION ALL SELECT ${columns(userOrEvent)}
+const processlistWith = (more: string): string => `(SELECT ${columns('user', more)} FROM information_schema.processlist
+  /*!80022 WHERE NOT @@global.performance_schema UNION ALL SELECT ${columns(userOrEvent, more)}
   FROM performance_schema.processlist LEFT JOIN performance_schema.threads ON processlist_id = id */) AS p`;
+
+export const processlist = processlistWith('');
+
+/** With the client's address, without its port. */
+export const processlistByAddress = processlistWith("SUBSTRING_INDEX(host, ':', 1) AS address, ");

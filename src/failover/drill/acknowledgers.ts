@@ -3,6 +3,8 @@
  * For status, checks and the drill: no role rests on it. Pure.
  */
 
+import { mutedIn } from '../in-sync/set.ts';
+import { outsideSet } from '../in-sync/set.ts';
 import { activationOf } from '../../cluster/record/epochs.ts';
 import { newestVoters } from '../../cluster/voters/listed.ts';
 import type { PeerStatus } from '../../model/peer.ts';
@@ -90,6 +92,12 @@ const acknowledgerOf = (reports: Reports, voter: Voter): Acknowledger => {
     return say(true, because, acts && lag <= successorLagSeconds);
   }
   if (reported.passive !== undefined) return say(false, reported.passive);
+  if (mutedIn(reported.inSync?.set, reports.top.epoch).includes(voter.instance)) {
+    const { unfit } = reported.inSync ?? {};
+    const because = unfit === undefined ? 'it is about to return to the in-sync set' : `it has left the in-sync set: ${unfit}`;
+    // The primary takes a witness back at once if it needs one.
+    return say(false, because, receives && report.witness !== undefined);
+  }
   const isOutdated = streams && reported.lagSeconds === undefined;
   return acts && (isOutdated || isSettling(reports))
     ? say(undefined, 'it does not acknowledge yet', true)
@@ -123,6 +131,18 @@ export const acknowledgersOf = (reports: Reports): Acknowledgers => {
   };
 };
 
+/** The voters that a successor would not wait for, by what the agents have stored that would be left. */
+export const outOf = (reports: Reports): readonly Voter[] => {
+  const { record, top, service } = reports;
+  const left = new Map(
+    votersOf(reports)
+      .filter(({ instance }) => instance !== top.holder.instance)
+      .map((voter) => [voter.instance, serverReport.anyAge(statusOf(reports, voter), service)]),
+  );
+  const out = outsideSet(top, newestVoters(record), (instance) => left.get(instance) ?? {});
+  return votersOf(reports).filter(({ instance }) => out.includes(instance));
+};
+
 export interface WitnessCount {
   readonly witnesses: number;
   /** Whether a successor could be proved now. Undefined: not yet, but within seconds. */
@@ -136,12 +156,13 @@ export const countWitnesses = (reports: Reports): WitnessCount => {
   const { record, top } = reports;
   const { replicas } = acknowledgersOf(reports);
   const witnessOf = (voter: Voter) => reportOf(reports, voter)?.witness;
-  const { present, absent, enough } = witnessesOf(record, top, witnessOf);
+  const out = outOf(reports);
+  const { present, absent, enough } = witnessesOf(record, top, witnessOf, out);
   const witnesses = present.length;
   if (enough) return { witnesses, enough, missing: [] };
   const caughtUp = { epoch: top.epoch, voters: newestVoters(record)?.number ?? 0 };
   const isSoon = (voter: Voter): boolean => replicas.some((one) => one.voter === voter && one.soon);
-  const later = witnessesOf(record, top, (voter) => (isSoon(voter) ? caughtUp : witnessOf(voter)));
+  const later = witnessesOf(record, top, (voter) => (isSoon(voter) ? caughtUp : witnessOf(voter)), out);
   const lacking = later.enough ? absent : later.absent;
   const missing =
     lacking.length > 0

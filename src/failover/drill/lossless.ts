@@ -45,20 +45,15 @@ const unapplied = (reports: Reports): Pick<Unproved, 'doubt'> => {
   return { doubt: { because, remedy: explainOn(broken), part: 'servers', instances: instancesOf(broken) } };
 };
 
-/** Finds that a successor would be left with passive replicas only. */
-const onlyPassive = (reports: Reports): readonly Block[] => {
+/** Finds that a successor would be left with too few replicas that could acknowledge its commits. */
+const wouldStall = (reports: Reports): readonly Block[] => {
   const { replicas } = acknowledgersOf(reports);
-  const passive = replicas.filter(({ voter }) => publishedOf(reports, voter.instance).passive !== undefined);
-  if (passive.length === 0 || replicas.length - passive.length > (reports.top.lossless?.acks ?? 1)) return [];
-  const because = `a successor's commits would wait, because no replica would acknowledge them (${reasonsOf(passive)})`;
-  return [
-    {
-      because,
-      remedy: 'agent upgrade --finish # or --rollback',
-      part: 'servers',
-      instances: instancesOf(passive),
-    },
-  ];
+  const isPassive = ({ voter }: Acknowledger): boolean => publishedOf(reports, voter.instance).passive !== undefined;
+  const idle = replicas.filter((one) => isPassive(one) || (one.acknowledges !== true && !one.soon));
+  if (idle.length === 0 || replicas.length - idle.length > (reports.top.lossless?.acks ?? 1)) return [];
+  const because = `a successor's commits would wait, because too few replicas would acknowledge them (${reasonsOf(idle)})`;
+  const remedy = idle.every(isPassive) ? 'agent upgrade --finish # or --rollback' : explainOn(idle);
+  return [{ because, remedy, part: 'servers', instances: instancesOf(idle), ...(!idle.every(isPassive) && { witnesses: true }) }];
 };
 
 /** Whether a successor could be proved to have every acknowledged commit (the successor rule in docs/internals/protocol.md). */
@@ -66,7 +61,7 @@ export const withoutWitnesses = (snapshot: SwitchoverSnapshot): Unproved => {
   const reports = reportsOf(snapshot);
   if (reports === undefined) return { blocks: [] };
   const { missing, enough } = countWitnesses(reports);
-  if (enough === true) return { blocks: onlyPassive(reports), ...unapplied(reports) };
+  if (enough === true) return { blocks: wouldStall(reports), ...unapplied(reports) };
   const [names, explain] = [namesOf(missing), explainOn(missing)];
   const about = { part: 'servers', instances: instancesOf(missing), witnesses: true } as const;
   if (enough === undefined) {

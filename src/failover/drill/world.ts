@@ -35,10 +35,10 @@ type ServerPatch = ReportPatch<typeof serverReport>;
 
 /** The successor rule's input for a simulated server. An agent of an older release has no report, and takes no part in the rule. */
 const durabilityOf = (
-  { durability: report }: ServerReport,
+  { durability: report, inSync }: ServerReport,
   { closedEpochs }: PeerStatus,
 ): Pick<RoleInput, 'durability'> =>
-  report === undefined ? {} : { durability: { option: report.wanted, report, released: closedEpochs } };
+  report === undefined ? {} : { durability: { option: report.wanted, report, released: closedEpochs, ...(inSync && { inSync }) } };
 
 /** The server once it has applied its relay log. */
 const applied = ({ executed, durability }: ServerReport): ServerPatch => ({

@@ -2,6 +2,7 @@
  * Proves that this server has every commit that the old primary acknowledged (the successor rule in docs/internals/protocol.md).
  * That is checked before the claim, and again before the activation: only then can the reports no longer change. Pure.
  */
+import { quorumOf } from '../../cluster/members/digest.ts';
 import { nameOfVoter } from '../../cluster/members/digest.ts';
 import { lastActivated, sameHolder } from '../../cluster/record/epochs.ts';
 import type { ClaimEntry, Handover, RoleRecord, Voter } from '../../model/roles.ts';
@@ -10,14 +11,7 @@ import { addressOf } from '../role/address.ts';
 import { type RoleDecision, type RoleInput, wait } from '../role/types.ts';
 import { recordStatusOf } from '../role/voters.ts';
 import { unionOf } from './testimony.ts';
-import {
-  abstainersOf,
-  isRelayed,
-  receivedIn,
-  type VoterReport,
-  type VoterReports,
-  voterReportsIn,
-} from './voter-reports.ts';
+import { abstainersOf, isRelayed, receivedIn, type VoterReport, type VoterReports, voterReportsIn } from './voter-reports.ts';
 import { witnessesOf } from './witnesses.ts';
 
 export interface Evidence {
@@ -32,6 +26,8 @@ export interface Evidence {
   readonly replicas: readonly VoterReport[];
   /** The replicas that answer, and may still receive. */
   readonly receiving: readonly VoterReport[];
+  /** The proof rests on no in-sync set, or on one that can no longer change. */
+  readonly isSetFinal: boolean;
   /** What other replicas received and this server lacks. */
   readonly missing: string;
   /** The replicas that received some of that, and lost it with their relay log. No server that answers can supply it. */
@@ -81,14 +77,17 @@ export const evidenceOf = (input: RoleInput, record: RoleRecord, claimed?: numbe
   const setOf = (replica: VoterReport): string => receivedIn(replica, epoch)?.gtids ?? '';
   const ahead = final.filter((replica) => !gtid.contains(has, setOf(replica)));
   const missing = unionOf(...ahead.map(setOf));
+  const out = replicas.filter(({ isOut }) => isOut).map(({ voter }) => voter);
+  // Until it has acknowledged the claim, a voter can still help the old primary to widen the set.
+  const isSetFinal = out.length === 0 || reports.keepers.filter(knowsClaim).length >= quorumOf(replicas.length + 1);
   const witnesses = witnessesOf(
     record,
     opened,
     (v) => final.find((r) => r.voter.instance === v.instance)?.durability?.witness,
-    abstainers.filter(knowsClaim),
+    [...out, ...abstainers.filter(knowsClaim)],
   );
   const hasPrimarys = primary?.executed !== undefined && gtid.contains(has, primary.executed);
-  const byReplicas = witnesses.enough && missing === '' ? 'replicas' : undefined;
+  const byReplicas = witnesses.enough && isSetFinal && missing === '' ? 'replicas' : undefined;
   const doubted = opened.lossless === undefined ? [] : witnesses.doubted;
   return {
     opened,
@@ -97,11 +96,13 @@ export const evidenceOf = (input: RoleInput, record: RoleRecord, claimed?: numbe
     primary,
     isClosing: primary === undefined && reports.primary?.readOnly === true,
     replicas,
-    receiving: replicas.filter((r) =>
-      abstainers.includes(r.voter) ? !knowsClaim(r.voter) : receivedIn(r, epoch) !== undefined && !isFinal(r),
-    ),
+    receiving: replicas.filter((r) => {
+      if (r.isOut) return !isSetFinal && !knowsClaim(r.voter);
+      return abstainers.includes(r.voter) ? !knowsClaim(r.voter) : receivedIn(r, epoch) !== undefined && !isFinal(r);
+    }),
     missing,
-    dropped: ahead.filter((replica) => !isKept(input, opened, reports, setOf(replica))),
+    isSetFinal,
+    dropped: ahead.filter((replica) => !replica.isOut && !isKept(input, opened, reports, setOf(replica))),
     absent: replicas.filter((r) => doubted.some((v) => v.instance === r.voter.instance)),
   };
 };
@@ -140,7 +141,7 @@ export const untilProved = (
   if (evidence === undefined || evidence.complete !== undefined || !evidence.relayed) return undefined;
   const { primary, replicas, receiving, missing, absent } = evidence;
   const others = receiving.filter(({ voter }) => voter.instance !== input.self.instance);
-  if (others.length > 0) return wait('the other replicas report what they received', names(others), whatFor);
+  if (others.length > 0 || !evidence.isSetFinal) return wait('the other replicas report what they received', names(others), whatFor);
   if (absent.length > 0 && evidence.isClosing)
     return wait(
       'the old primary reports that it has released its epoch',

@@ -86,7 +86,7 @@ const holdOf = (input: HoldInput): Hold => {
         received.every(({ gtids }) => gtid.contains(appliedBy(one, opened.epoch), gtids)),
       ));
   if (!isSafe) return 'hold';
-  const isUnreachable = replicas.some(({ server }) => server === undefined);
+  const isUnreachable = replicas.some(({ server, isOut }) => server === undefined && !isOut);
   return isUnreachable && opened.lossless !== undefined ? brief : go;
 };
 

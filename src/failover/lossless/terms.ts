@@ -1,18 +1,28 @@
 /** Decides whether the epoch that this server claims is lossless (the durability rule in docs/internals/protocol.md). Pure. */
 
+
+import { originOf } from './origin.ts';
+import { quorumOf } from '../../cluster/members/digest.ts';
 import { highestClaim, lastActivated } from '../../cluster/record/epochs.ts';
-import type { ClaimEntry, RoleRecord, VotersEntry } from '../../model/roles.ts';
+import type { ClaimEntry, Origin, RoleRecord, VotersEntry } from '../../model/roles.ts';
 import { freshServer } from '../role/server-report.ts';
 import type { RoleDecision, RoleInput } from '../role/types.ts';
 import { leastVoters, wantedDurability } from './origin.ts';
 
 type Terms = ClaimEntry['lossless'];
 
+/** From this generation of defaults on, five voters survive the loss of two at once. */
+const twoAcksDefaults = 5;
+
 /**
- * Acknowledgements per commit. One, even where the server could wait for more: in a takeover Orchestrator leaves the old primary
- * a single replica, and a commit that waited for two would keep it from becoming read-only.
+ * Acknowledgements per commit. Any majority must be able to commit. Four voters keep what they have, because a list has that size
+ * while a host is replaced.
  */
-const acks = 1;
+const acksOf = ({ durability }: RoleInput, origin: Origin | undefined, { members }: VotersEntry, before = 1): number => {
+  const wanted = members.length === 4 ? before : quorumOf(members.length) - 1;
+  const most = (origin?.defaults ?? 0) >= twoAcksDefaults ? (durability?.mostAcks ?? 1) : 1;
+  return Math.max(1, Math.min(wanted, most));
+};
 
 const othersOf = (input: RoleInput, { members }: VotersEntry) =>
   members
@@ -30,12 +40,14 @@ export const wantsLossless = ({ durability, fencing }: RoleInput, record: RoleRe
 export const nextTerms = (input: RoleInput, record: RoleRecord, entry: VotersEntry): Terms => {
   if (!wantsLossless(input, record)) return undefined;
   // A successor finishes the change that a primary has claimed. Each try costs an activation.
-  if ((lastActivated(record)?.lossless ?? highestClaim(record)?.lossless) !== undefined) return { acks };
+  const before = lastActivated(record)?.lossless ?? highestClaim(record)?.lossless;
+  const acks = acksOf(input, originOf(record), entry, before?.acks);
+  if (before !== undefined && acks <= before.acks) return { acks };
   const reports = othersOf(input, entry).map(({ durability }) => durability);
   const isReady =
     reports.every((report) => report?.capable === true) &&
     reports.filter((report) => report?.acknowledges === true).length >= acks;
-  return isReady ? { acks } : undefined;
+  return isReady ? { acks } : before;
 };
 
 /**
@@ -52,7 +64,7 @@ export const firstTerms = (input: RoleInput, entry: VotersEntry): Terms => {
   const isOlder = othersOf(input, entry).some(
     (reported) => reported.executed !== undefined && !reported.durability?.capable,
   );
-  return isWanted && !isOlder ? { acks } : undefined;
+  return isWanted && !isOlder ? { acks: acksOf(input, durability.origin, entry) } : undefined;
 };
 
 /**

@@ -2,6 +2,8 @@
  * Reads the old primary's and the replicas' reports while the primary moves (the successor rule in docs/internals/protocol.md).
  * Pure.
  */
+import type { SetKeeper } from '../in-sync/set.ts';
+import { outsideSet } from '../in-sync/set.ts';
 import { newestVoters } from '../../cluster/voters/listed.ts';
 import type { ClaimEntry, RoleRecord, Voter } from '../../model/roles.ts';
 import { freshServer } from '../role/server-report.ts';
@@ -10,9 +12,8 @@ import type { DurabilityReport } from './report.ts';
 import { unionOf } from './testimony.ts';
 
 /** What a voter's agent reports about its server. Only `voter` is set if the agent does not answer. */
-export interface VoterReport {
+export interface VoterReport extends SetKeeper {
   readonly voter: Voter;
-  readonly server?: string | undefined;
   readonly version?: string | undefined;
   readonly readOnly?: boolean | undefined;
   readonly executed?: string | undefined;
@@ -22,6 +23,8 @@ export interface VoterReport {
   readonly durability?: DurabilityReport | undefined;
   /** It is an old primary that repairs itself. */
   readonly rejoins?: boolean | undefined;
+  /** It is outside the in-sync set: no successor waits for it. */
+  readonly isOut?: boolean;
 }
 
 export interface VoterReports {
@@ -32,16 +35,17 @@ export interface VoterReports {
   readonly primary: VoterReport | undefined;
   /** All other voters. */
   readonly replicas: readonly VoterReport[];
+  /** The voters that report their in-sync set. */
+  readonly keepers: readonly Voter[];
 }
 
 /** The reports of the epoch's primary and of its replicas. `own`: this host's report. */
 export const voterReportsOf = (
   input: Pick<RoleInput, 'peers' | 'service'>,
   own: VoterReport,
-  record: RoleRecord,
-  { holder, epoch }: ClaimEntry,
-): VoterReports => {
-  const all = (newestVoters(record)?.members ?? []).map(
+  record: RoleRecord, opened: ClaimEntry): VoterReports => {
+  const [list, { holder, epoch }] = [newestVoters(record), opened];
+  const all = (list?.members ?? []).map(
     (voter): VoterReport =>
       voter.instance === own.voter.instance ? own : { ...freshServer(input, voter.instance), voter },
   );
@@ -49,12 +53,16 @@ export const voterReportsOf = (
     ({ voter, server }) => voter.instance === holder.instance && server === holder.server,
   );
   const { fenced, fencedWith } = primary?.durability ?? {};
+  const out = outsideSet(opened, list, (instance) => all.find(({ voter }) => voter.instance === instance) ?? {});
   return {
     primary:
       primary && fenced === epoch && fencedWith !== undefined
         ? { ...primary, executed: fencedWith }
         : primary,
-    replicas: all.filter(({ voter }) => voter.instance !== holder.instance),
+    replicas: all
+      .filter(({ voter }) => voter.instance !== holder.instance)
+      .map((one) => (out.includes(one.voter.instance) ? { ...one, isOut: true } : one)),
+    keepers: all.filter(({ inSync }) => inSync !== undefined).map(({ voter }) => voter),
   };
 };
 
@@ -69,16 +77,21 @@ export const voterReportsIn = (input: RoleInput, record: RoleRecord, opened: Cla
     received: local.received,
     replicatesFrom: local.source,
     durability: durability?.report,
+    inSync: durability?.inSync,
   };
   return voterReportsOf(input, own, record, opened);
 };
 
-export const receivedIn = ({ durability }: VoterReport, epoch: number): DurabilityReport['received'] =>
-  durability?.received?.epoch === epoch ? durability.received : undefined;
+/** Outside the in-sync set, a replica counts only once it has applied everything: what it has beyond the successor would be errant. */
+export const receivedIn = ({ durability, isOut, received }: VoterReport, epoch: number): DurabilityReport['received'] =>
+  durability?.received?.epoch === epoch && (!isOut || (durability.received.final && received === 'applied'))
+    ? durability.received
+    : undefined;
 
 /**
- * The former primaries that have acknowledged nothing in this epoch, and have nothing that a witness lacks. One with errant
- * transactions is left out: it could not replicate from the successor, whose commits would then wait for its rebuild.
+ * The replicas that no successor needs as witnesses: those outside the in-sync set, and former primaries that have acknowledged
+ * nothing in this epoch. One with errant transactions is needed all the same: it could not replicate from the successor, whose
+ * commits would then wait for its rebuild.
  */
 export const abstainersOf = (
   { contains }: Pick<Gtids, 'contains'>,
@@ -88,10 +101,9 @@ export const abstainersOf = (
   const witnessed = replicas
     .filter(({ durability }) => durability?.witness?.epoch === epoch)
     .map((one) => unionOf(one.executed, receivedIn(one, epoch)?.gtids));
-  return replicas
-    .filter(({ durability }) => durability?.abstains === epoch)
-    .filter(({ executed }) => executed !== undefined && witnessed.some((set) => contains(set, executed)))
-    .map(({ voter }) => voter);
+  const abstains = ({ durability, executed }: VoterReport): boolean =>
+    durability?.abstains === epoch && executed !== undefined && witnessed.some((set) => contains(set, executed));
+  return replicas.filter((one) => one.isOut === true || abstains(one)).map(({ voter }) => voter);
 };
 
 /** The primary is read-only, and no client is left that could write all the same. Older agents do not report the latter. */

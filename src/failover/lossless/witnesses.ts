@@ -23,7 +23,7 @@ export const lastRemoval = ({ voters }: RoleRecord, since: ClaimEntry): number =
 
 /**
  * `opened`: the old primary's epoch. `witnessOf`: what a voter reports. A former voter is not asked, so one witness must have
- * caught up with the primary since the last one left. `abstainers`: the voters that are known to have acknowledged nothing.
+ * caught up with the primary since the last one left. `abstainers`: the voters whose commits, if they have acknowledged any, are on others.
  */
 export const witnessesOf = (
   record: RoleRecord,

@@ -31,7 +31,7 @@ export const unprovable = (input: RoleInput, record: RoleRecord): readonly Lacke
   const of = (instance: string) => replicas.find(({ voter }) => voter.instance === instance);
   // This server does not count as abstaining: it would have to fetch, and a server that replicates no longer abstains.
   const abstainers = abstainersOf(input.gtid, replicas, opened.epoch).filter(
-    ({ instance }) => instance !== input.self.instance,
+    ({ instance }) => instance !== input.self.instance || of(instance)?.isOut,
   );
   const witnesses = witnessesOf(
     record,

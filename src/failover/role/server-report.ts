@@ -1,4 +1,5 @@
 /** What an agent publishes about its database server, on which the other agents base their decisions. Pure. */
+import { inSyncShape } from '../in-sync/set.ts';
 import * as z from 'zod';
 import { serviceReport } from '../../cluster/reports/service.ts';
 import { field } from '../../model/fields.ts';
@@ -34,8 +35,9 @@ export const serverReport = declareReport('A replicated database server', {
       'what its applier has left once nothing more arrives, with an estimate or for how long it has stood still',
     ),
   durability: durabilityShape.describe(
-    'its part in durable commits ; absent if it does not answer',
+    'its part in durable commits; absent if it does not answer',
   ),
+  inSync: inSyncShape.describe('its part in the in-sync set; absent: an older agent, which acknowledges unasked'),
   port: field.number('the port of the server'),
   elects: z
     .enum(['first', 'backstop'])

@@ -1,5 +1,6 @@
 /** The input and the possible results of a decision about a server's role. */
 
+import type { InSyncReport } from '../in-sync/set.ts';
 import type { RecordEntry } from '../../cluster/record/entries.ts';
 import type { VotersDecision } from '../../cluster/voters/listed.ts';
 import type { ArbiterView } from '../../model/arbiter.ts';
@@ -78,6 +79,10 @@ export interface OwnDurability {
   readonly option: DurabilityOption;
   /** What this agent publishes. */
   readonly report: DurabilityReport;
+  /** The in-sync set on this agent's disk. Absent: the agent keeps none. */
+  readonly inSync?: InSyncReport;
+  /** For how many replicas this server can make a commit wait, if for more than one. */
+  readonly mostAcks?: number;
   /** The origin of a cluster that begins with this server's data. Absent for data of an older cluster. */
   readonly origin?: Origin;
   /** This instance's epochs that are noted as over. */

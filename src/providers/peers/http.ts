@@ -125,8 +125,9 @@ const goneMs = 30;
 /** The errors for a host without power, once ARP has given up. A host that refuses the connection is up. */
 const absent = new Set(['EHOSTUNREACH', 'EHOSTDOWN', 'ENETUNREACH']);
 
-const isUnreachable = ({ fault, cause }: ProviderError): boolean =>
-  fault === 'timeout' || (cause instanceof Error && 'code' in cause && absent.has(String(cause.code)));
+const codeOf = ({ cause }: ProviderError): string => (cause instanceof Error && 'code' in cause ? String(cause.code) : '');
+
+const isUnreachable = (error: ProviderError): boolean => error.fault === 'timeout' || absent.has(codeOf(error));
 
 /** Rejects only if the caller aborts. A peer that does not answer gets a `because` instead of a status. */
 export const createHttpPeers = ({ http, port, asker = newAsker() }: HttpPeersOptions): Peers => {
@@ -143,7 +144,8 @@ export const createHttpPeers = ({ http, port, asker = newAsker() }: HttpPeersOpt
       if (!(error instanceof ProviderError)) throw error;
       if (isUnreachable(error)) unanswered.set(instance, (unanswered.get(instance) ?? 0) + 1);
       else unanswered.delete(instance);
-      return { instance, address, because: error.message };
+      const isRefused = codeOf(error) === 'ECONNREFUSED';
+      return { instance, address, because: error.message, ...(isRefused && { isRefused }) };
     }
   };
   const askBriefly = async (question: Question, ctx: CallContext): Promise<PeerAnswer> => {

@@ -1,5 +1,7 @@
 /** Profile `mysql`: a MariaDB or MySQL server, read-only until the role record names it the primary. */
 
+import { publishServerInSync } from './replication/desired/in-sync.ts';
+import { serverInSyncStages } from './replication/desired/in-sync.ts';
 import { clusterPause } from '../../cluster/pause.ts';
 import type { Profile, ProfileInput } from '../../engine/profile/profile.ts';
 import type { ServerReport } from '../../failover/role/server-report.ts';
@@ -155,6 +157,7 @@ const serverProfile: Profile<MysqlOptions, Observed> = {
     rewindStages(input, facts, observed) ?? [
       ...tlsStages(input, facts, observed),
       ...withUpgrade(input, facts, observed, desired(input, facts, observed)),
+      ...serverInSyncStages(input, facts, observed),
       ...errantStages(input, facts, observed),
       ...(isByAgents(input.options) ? coordinatorStages(input, facts) : []),
       ...unblockStages(input, observed),
@@ -170,6 +173,7 @@ const serverProfile: Profile<MysqlOptions, Observed> = {
     ...publish(observed),
     ...publishBeginning(input, observed, facts),
     ...publishDurability(input, observed, facts),
+    ...publishServerInSync(input, observed, facts),
     ...publishLogins(input, observed, facts),
     ...publishTls(input, facts, observed),
     ...publishElection(input, facts, observed),

@@ -1,5 +1,8 @@
 /** Observes this host's server: its binary, unit, data directory, and its state over the local socket. */
 
+import { lastActivated } from '../../cluster/record/epochs.ts';
+import { readLockout } from './replication/lockout.ts';
+import { replicationUsers } from './replication/desired/in-sync.ts';
 import type { BaseFacts, ProfileInput, ServicePorts } from '../../engine/profile/profile.ts';
 import type { CallContext } from '../../model/call.ts';
 import { ProviderError } from '../../model/errors.ts';
@@ -12,13 +15,7 @@ import { observeLacking } from './backup/lacking.ts';
 import { observeLeftCopy, observeLogs, observeTimers } from './backup/observe.ts';
 import { observeContents } from './contents/observe.ts';
 import { observeLeftOut } from './datadir/clones.ts';
-import {
-  copyTool,
-  isPrimaryUnreachable,
-  observeCopy,
-  observeReach,
-  observeSource,
-} from './datadir/copies.ts';
+import { copyTool, isPrimaryUnreachable, observeCopy, observeReach, observeSource } from './datadir/copies.ts';
 import { removingUnit } from './datadir/desired/removal.ts';
 import { isFetched } from './datadir/marker.ts';
 import { observeAdoption } from './datadir/observe-adoption.ts';
@@ -32,6 +29,7 @@ import { observeTurn } from './readers/observe.ts';
 import { observeKilledCommits } from './rejoin/killed-commits.ts';
 import { observeApplierBlockers, observeBlockers } from './replication/blockers.ts';
 import { observeEquipment } from './replication/equipment.ts';
+import type { Seen } from './replication/durability.ts';
 import { observeWitness } from './replication/observe-witness.ts';
 import { watchedSince } from './replication/watched.ts';
 import { readServerState } from './server-state.ts';
@@ -136,6 +134,20 @@ const copiesSeen = async (
   return { ...tool, ...series, source: known(source.value, base.at) };
 };
 
+const observeLockout = async (
+  { socket }: MysqlOptions,
+  base: BaseFacts,
+  { sql }: ServicePorts,
+  { dialect, marker, server }: Seen,
+  ctx: CallContext,
+): Promise<Pick<Observed, 'lockout'>> => {
+  const record = lastKnown(base.roles)?.value;
+  const isHolder = record !== undefined && lastActivated(record)?.holder.server === marker.server;
+  const users = isHolder ? replicationUsers(base, server) : undefined;
+  const lockout = await attempt(base.at, () => readLockout(sql, { dialect: dialect.name, socket, users }, ctx));
+  return lockout.kind === 'known' ? { lockout: lockout.value } : {};
+};
+
 const watch = (
   { sql }: ServicePorts,
   { socket }: MysqlOptions,
@@ -231,6 +243,7 @@ export const observe = async (
             killedCommits: observeKilledCommits(ports.sql, options.socket, run.start, whole.value),
           }),
           ...(isMember && { equipment: observeEquipment(ports.sql, options.socket, base.at.mono) }),
+          ...(isMember && (await observeLockout(options, base, ports, { dialect, marker: marker.value, server: whole.value }, ctx))),
           lacking: await observeLacking(input, base, ports),
           ...(marker?.kind === 'ok'
             ? await observeWitness(

@@ -1,5 +1,6 @@
 /** The types of one observation of this host's server. Whatever could not be read is unknown, with the reason. */
 
+import type { Lockout } from './replication/lockout.ts';
 import type { SecurityModule } from '../../model/confinement.ts';
 import type { CopyProgress } from '../../model/copy.ts';
 import type { Reading } from '../../model/reading.ts';
@@ -321,6 +322,8 @@ export interface Observed {
   readonly ownLogs?: SourceLogs;
   /** The primary's transactions, asked after this server was read. Only while this one is to become a witness. */
   readonly primaryHas?: Reading<string>;
+  /** Absent if it could not be read. */
+  readonly lockout?: Lockout;
   /** Only while an agent asks before a switchover. */
   readonly blockers?: Blockers;
   /** The clients for which the applier waits. Only while the server does not receive from the primary. */

@@ -1,7 +1,8 @@
-/** Five hosts: one acknowledgement is enough for MariaDB, so all four replicas have to tell what they received. */
+/** Five hosts: one acknowledgement is enough for MariaDB, so all replicas that are in sync have to tell what they received. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { describeSeen, faultsOf, startLoad } from '../../../lab/client/load.ts';
 import { agentYamlFor, type Cluster } from '../../../lab/cluster/cluster.ts';
+import { untilOutOfSync } from '../../../lab/cluster/in-sync.ts';
 import { untilConverged } from '../../../lab/cluster/look.ts';
 import { settledCluster } from '../../../lab/cluster/standing.ts';
 import { isLossless } from '../../support/failover/durability.ts';
@@ -27,5 +28,18 @@ it('loses no row that one of four replicas had received and not applied, and the
   await untilConverged(cluster.hosts, 180_000);
   const seen = await load.stop(cluster.hosts);
   console.log(describeSeen('power off among five', seen));
+  expect(faultsOf(seen)).toEqual([]);
+}, 600_000);
+
+it('loses a replica and then the primary, and goes on without both', async () => {
+  const load = await startLoad(cluster, { idle: false });
+  const [replica, ...left] = cluster.hosts.filter((host) => host !== load.writer);
+  if (replica === undefined) throw new Error('there is no replica');
+  await replica.pullPlug();
+  await untilOutOfSync(left, replica);
+  await load.writer.pullPlug();
+  await load.untilAcknowledged(Date.now(), left, 120_000);
+  const seen = await load.stop(left);
+  console.log(describeSeen('two losses among five', seen));
   expect(faultsOf(seen)).toEqual([]);
 }, 600_000);

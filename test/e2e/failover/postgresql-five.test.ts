@@ -19,17 +19,18 @@ beforeAll(async () => {
 });
 afterAll(() => cluster?.down());
 
-it('keeps the commits that only one of four replicas has', async () => {
+it('loses the primary and one of the two replicas with its last commits at once', async () => {
   await underLoad(cluster, async (load, [primary, ...replicas]) => {
     await cluster.bed.partition(
       [primary.name],
-      replicas.slice(0, -1).map(({ name }) => name),
+      replicas.slice(0, 2).map(({ name }) => name),
     );
     await load.untilAcknowledged(Date.now() + 300, [primary]);
-    await primary.pullPlug();
+    const lost = [primary, ...replicas.slice(-1)];
+    await Promise.all(lost.map((host) => host.pullPlug()));
     await cluster.bed.heal();
     await load.untilAcknowledged(Date.now(), replicas);
-    await primary.boot();
+    await Promise.all(lost.map((host) => host.boot()));
   });
 });
 

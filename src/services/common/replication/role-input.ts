@@ -1,5 +1,7 @@
 /** Builds the input of the role decision from the facts, and from what the driver says of its server. Pure. */
 
+import type { InSyncReport } from '../../../failover/in-sync/set.ts';
+import { notedSet } from './in-sync.ts';
 import { decideVoters } from '../../../cluster/voters/voters.ts';
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import { decidePromotion } from '../../../failover/promotion/decide.ts';
@@ -15,6 +17,11 @@ const sinceOf = (seen: Writability | undefined): Pick<RoleInput['local'], 'openS
   return seen.open ? { openSince: seen.since } : { closedSince: seen.since };
 };
 
+const inSyncOf = (facts: Facts, service: string): InSyncReport => {
+  const set = notedSet(facts, service);
+  return set === undefined ? {} : { set };
+};
+
 type OfDriver = Pick<
   RoleInput,
   'incarnation' | 'self' | 'local' | 'opening' | 'release' | 'gtid' | 'fencing' | 'durability'
@@ -22,6 +29,7 @@ type OfDriver = Pick<
 
 export const roleInputOf = (input: ProfileInput<unknown>, facts: Facts, own: OfDriver): RoleInput => ({
   ...own,
+  ...(own.durability && { durability: { ...own.durability, inSync: inSyncOf(facts, input.service) } }),
   at: facts.at,
   service: input.service,
   cluster: input.config.cluster.name,

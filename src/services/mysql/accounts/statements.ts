@@ -67,7 +67,7 @@ const setPasswords = (
  * A well-formed hash that no password has. For an account that exists, MySQL 8.0 logs the password of CREATE USER IF NOT EXISTS
  * in the clear. An account with no password at all would be refused by validate_password.
  */
-const noPassword = `$A$005$${'0'.repeat(63)}`;
+export const noPassword = `$A$005$${'0'.repeat(63)}`;
 
 export const userStatements = (
   dialect: Dialect,

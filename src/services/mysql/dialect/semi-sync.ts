@@ -62,10 +62,12 @@ const threads = {
 
 /**
  * Restarts the receiver, if both threads run. The server checks that, because Orchestrator may have stopped them since they
- * were read. A start would undo its stop, and without the applier MariaDB would drop the relay log.
+ * were read. A start would undo its stop, and without the applier MariaDB would drop the relay log. `evenAlone`: no commit
+ * rests on that.
  */
-export const reconnect = (dialect: DialectName, meanwhile: readonly Text[]): readonly Text[] => {
-  const { receives, applies } = threads[dialect];
+export const reconnect = (dialect: DialectName, meanwhile: readonly Text[], evenAlone = false): readonly Text[] => {
+  const { receives } = threads[dialect];
+  const applies = evenAlone ? 'TRUE' : threads[dialect].applies;
   const { thread } = words[dialect];
   const only = (condition: string, statement: string): readonly Text[] =>
     when(condition, statement).map((one) => [one]);

@@ -1,4 +1,6 @@
-/** What comes before a read replica's replication is set up again. Unlike a voter, it is not drained in a failover. Pure. */
+/** What comes before a read replica's replication is set up again. No failover waits for it, so it may be ahead of the successor. Pure. */
+import { isProved } from '../../../cluster/record/handovers.ts';
+import { successionOfSource } from '../rejoin/returned.ts';
 import { isReader } from '../../../cluster/readers.ts';
 import { unionOf } from '../../../failover/lossless/testimony.ts';
 import { lastKnown } from '../../../model/reading.ts';
@@ -74,14 +76,19 @@ const stopIfAhead = (follow: ReplicaContext): readonly Want[] | undefined => {
   ];
 };
 
+/** A successor does not wait for a voter outside the in-sync set, nor for every other where commits need two replicas. */
+const mayBeAhead = ({ input, facts, decision }: ReplicaContext): boolean => {
+  const record = lastKnown(facts.roles)?.value;
+  const succession = record && successionOfSource(input.service, facts, record);
+  return decision.executed !== undefined && record !== undefined && succession !== undefined && isProved(record, succession);
+};
+
 /** Undefined if replication may be handled as on any replica. */
 export const turningWants = (follow: ReplicaContext, { reach }: Observed): readonly Want[] | undefined => {
   const { input, facts, present, decision } = follow;
   const turns =
-    isReader(input.config, facts) &&
     present.server.replication?.host !== decision.address &&
     followingNote(input.service).read(facts.state).epoch !== decision.epoch;
-  return (
-    whileStopped(follow) ?? (turns ? (untilWithinReach(follow, reach) ?? stopIfAhead(follow)) : undefined)
-  );
+  if (!isReader(input.config, facts)) return turns && mayBeAhead(follow) ? stopIfAhead(follow) : undefined;
+  return whileStopped(follow) ?? (turns ? (untilWithinReach(follow, reach) ?? stopIfAhead(follow)) : undefined);
 };

@@ -5,7 +5,6 @@
 
 import { nameOfVoter } from '../../../cluster/members/digest.ts';
 import { clusterPause } from '../../../cluster/pause.ts';
-import { isReader } from '../../../cluster/readers.ts';
 import { isProved, successionOf } from '../../../cluster/record/handovers.ts';
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import { serverReport } from '../../../failover/role/server-report.ts';
@@ -89,7 +88,7 @@ const stillHolds = (input: Input, { facts, observed, record, self }: RebuildCont
   const server = markerOf(observed)?.server ?? '';
   const succession =
     successionOf(record, { instance: self.instance, server }) ??
-    (isReader(input.config, facts) ? successionOfSource(input.service, facts, record) : undefined);
+    successionOfSource(input.service, facts, record);
   return wasSaved(input.service, facts, server) && succession !== undefined && isProved(record, succession);
 };
 

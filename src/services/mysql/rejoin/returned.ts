@@ -38,10 +38,10 @@ export const successionOfSource = (
 };
 
 /**
- * The state of a read replica that was stopped before it turned to a new primary. A primary sends a transaction to all replicas at
- * once, so a read replica may have applied one that no voter received.
+ * The state of a replica that was stopped before it turned to a new primary. A primary sends a transaction to all replicas at
+ * once, so one that the failover did not wait for may have applied what no other received.
  */
-const readerAheadOf = ({
+const replicaAheadOf = ({
   input,
   facts,
   dialect,
@@ -100,10 +100,13 @@ const formerPrimaryOf = (context: RoleContext): Returned | undefined => {
   return { ...succession, primaryHas, errant, unacknowledged };
 };
 
-export const returnedOf = (context: RoleContext): Returned | undefined =>
-  formerPrimaryOf(context) ??
-  (isReader(context.input.config, context.facts) ? readerAheadOf(context) : undefined);
+export const returnedOf = (context: RoleContext): Returned | undefined => {
+  const former = formerPrimaryOf(context);
+  const ahead = former === undefined ? replicaAheadOf(context) : undefined;
+  const isAhead = ahead?.unacknowledged === true && Boolean(ahead.errant?.length);
+  return former ?? (isAhead || isReader(context.input.config, context.facts) ? ahead : undefined);
+};
 
-/** False for a read replica. */
+/** False for a replica that was ahead. */
 export const wasPrimary = ({ present }: RoleContext, { held }: Returned): boolean =>
   held.holder.server === present.marker.server;

@@ -39,7 +39,7 @@ export const quorumSteps = (
           synchronous_commit: asked(context.input)['synchronous_commit'] ?? 'on',
         }
       : { synchronous_standby_names: '' },
-    isLossless ? 'a commit waits for one of the other voters' : 'commits do not wait in this epoch',
+    isLossless ? 'a commit waits for the voters that are in sync' : 'commits do not wait in this epoch',
   );
 
 /** A replica that is ahead of its own primary shows that the primary has lost WAL, as after a restore of its disk. */

@@ -1,5 +1,7 @@
 /** The wants of a standby: it follows the primary, drains, or fetches from another replica. Pure. */
 
+import { needsPosition } from './rejoin.ts';
+import { untilInSync } from '../../common/replication/in-sync.ts';
 import type { WitnessNote } from '../../../failover/lossless/testimony.ts';
 import { isCurrent } from '../../../failover/lossless/testimony.ts';
 import { lastKnown } from '../../../model/reading.ts';
@@ -59,7 +61,7 @@ const nextNote = (context: Context, primary: HolderReport): WitnessNote | undefi
     primary.entry,
   ];
   const current = isCurrent(note, epoch, marks) ? note : undefined;
-  if (current === undefined && hasCaughtUp({ server: member.server, position: server.executed, note }))
+  if (current === undefined && !needsPosition(primary) && hasCaughtUp({ server: member.server, position: server.executed, note }))
     return { epoch, voters, marks, needs: baseGtid };
   const needs = confirmedPosition(context, primary);
   return needs !== undefined && (current?.voters ?? -1) < primary.waitsForList
@@ -153,7 +155,7 @@ export const followWants = (context: Context, { writer, epoch }: Decided<'follow
     ...waitFor('barrier', 'it has caught up with the primary', [primary.instance], because),
     due: facts.at.mono + 300,
   };
-  return role.durability?.report.witness === undefined ? [catchingUp] : [];
+  return role.durability?.report.witness === undefined ? [catchingUp] : untilInSync(input, facts, primary.instance);
 };
 
 /** New data takes no connections until it has streamed enough WAL to be consistent. */

@@ -24,10 +24,10 @@ type Rule = Pick<UnitWant, 'restart' | 'restartBecause'>;
 
 const free = (restartBecause: string): Rule => ({ restart: 'free', restartBecause });
 
-const isOnlyAcknowledger = ({ input, facts }: Pass, { streams }: ServerState): boolean =>
+const isNeededToAcknowledge = ({ input, facts }: Pass, { streams }: ServerState): boolean =>
   streams &&
-  activeEpoch(facts)?.lossless !== undefined &&
-  !facts.peers.some(({ instance }) => reportBy(input, facts, instance).durability?.acknowledges);
+  facts.peers.filter(({ instance }) => reportBy(input, facts, instance).durability?.acknowledges).length <
+    (activeEpoch(facts)?.lossless?.acks ?? 0);
 
 const isRequested = ({ input, facts, observed }: Pass): boolean =>
   observed.unit.kind === 'known' &&
@@ -49,8 +49,8 @@ const ruleOf = (pass: Pass, server: ServerState | undefined, isPending: boolean)
       : { restart: 'held', restartBecause: 'it is the primary: switch over first (agent switchover)' };
   }
   if (isMoving(facts)) return { restart: 'held', restartBecause: 'the primary is changing' };
-  return isOnlyAcknowledger(pass, server)
-    ? { restart: 'held', restartBecause: 'no other replica acknowledges commits' }
+  return isNeededToAcknowledge(pass, server)
+    ? { restart: 'held', restartBecause: 'too few other replicas acknowledge commits' }
     : { restart: 'governed', restartBecause: 'one replica at a time' };
 };
 

@@ -1,5 +1,10 @@
 /** The replication driver of PostgreSQL, and the stages of a cluster's member. Pure. */
 
+import type { Primary } from '../../common/replication/in-sync.ts';
+import { inSyncStages } from '../../common/replication/in-sync.ts';
+import { inSyncWants } from '../../common/replication/in-sync.ts';
+import { mutedVoters } from '../../common/replication/in-sync.ts';
+import { quorumNames } from './role-settings.ts';
 import { isMoving } from '../../../failover/election/outage.ts';
 import { decideRole } from '../../../failover/role/decide.ts';
 import type { RoleDecision } from '../../../failover/role/types.ts';
@@ -13,26 +18,12 @@ import type { ReplicationDriver } from '../../common/replication/driver.ts';
 import { effectStages } from '../../common/replication/effects.ts';
 import { isSeenClosed, recordWants } from '../../common/replication/record-stage.ts';
 import { returnedStages } from '../../common/replication/returned.ts';
-import {
-  closeStage,
-  fencingStageWants,
-  resignStage,
-  roleStage,
-  roleStageWants,
-  withRoleStages,
-} from '../../common/replication/role-stages.ts';
+import { closeStage, fencingStageWants, resignStage, roleStage, roleStageWants, withRoleStages } from '../../common/replication/role-stages.ts';
 import { refuse, waitFor } from '../../common/wants.ts';
 import type { Observed } from '../observed.ts';
 import type { Input } from '../options.ts';
 import { drillStages } from './desired-drill.ts';
-import {
-  hungWants,
-  plannedStop,
-  promotionWants,
-  quorumSteps,
-  resignWants,
-  serveWants,
-} from './desired-primary.ts';
+import { hungWants, plannedStop, promotionWants, quorumSteps, resignWants, serveWants } from './desired-primary.ts';
 import { drainWants, fetchWants, followWants, freshWants } from './desired-replica.ts';
 import { serverStages } from './desired-server.ts';
 import { slotStage } from './desired-slots.ts';
@@ -88,6 +79,13 @@ const decide = ({ facts, observed, member, server, role }: Present): RoleDecisio
     : decision;
 };
 
+/** A sender that has yet to reload the names can only pass on acknowledgements of WAL that is flushed by now. */
+const primaryOf = (present: Present): Primary | undefined => {
+  const { input, facts, server, role } = present;
+  const shutOut = server.standbyNames === quorumNames(present) ? mutedVoters(input, facts) : [];
+  return server.readOnly ? undefined : { role, state: { shutOut, sendsTo: [], position: server.executed } };
+};
+
 export const roleWants = (pass: Pass, present: Present | string) => {
   const { service } = pass.input;
   if (typeof present === 'string') {
@@ -95,6 +93,7 @@ export const roleWants = (pass: Pass, present: Present | string) => {
     const scope = memberOf(pass.observed) !== undefined && isMoving(pass.facts) ? 'local' : 'barrier';
     return {
       resign: [],
+      inSync: inSyncWants(pass.input, pass.facts, undefined),
       close: hungWants({ ...pass, stage: closeStage(service) }),
       wants: [
         ...freshWants(pass),
@@ -106,6 +105,7 @@ export const roleWants = (pass: Pass, present: Present | string) => {
   const driver = (stage: string) => driverOf({ ...present, stage });
   return {
     resign: decision.kind === 'resign' ? driver(resignStage(service)).resign(decision) : [],
+    inSync: inSyncWants(pass.input, pass.facts, primaryOf(present)),
     close: fencingStageWants(decision, driver(closeStage(service))) ?? [],
     wants: roleStageWants(service, decision, driver(pass.stage)),
   };
@@ -114,7 +114,7 @@ export const roleWants = (pass: Pass, present: Present | string) => {
 export const memberStages = (input: Input, facts: Facts, observed: Observed): readonly DesiredStage[] => {
   const [present, view] = [presentOf(input, facts, observed), viewOf(observed)];
   const [own = ownStage(input, [], []), ...side] = serverStages(input, facts, observed);
-  const { resign, close, wants } = roleWants(
+  const { resign, close, wants, inSync } = roleWants(
     { stage: roleStage(input.service), input, facts, observed },
     present,
   );
@@ -131,6 +131,7 @@ export const memberStages = (input: Input, facts: Facts, observed: Observed): re
   });
   return [
     ...withRoleStages(own, facts, { resign, close, record, role: { dependsOn: [], prerequisites, wants } }),
+    ...inSyncStages(input.service, inSync),
     ...side,
     ...(typeof present === 'string' ? [] : [slotStage(present), ...drillStages(present)]),
     ...coordinatorStages(input, facts),

@@ -1,5 +1,8 @@
 /** Builds the input of the role decision for a member, and what its agent publishes. Pure. */
 
+import type { OwnServer } from '../../common/replication/in-sync.ts';
+import { isMuted } from '../../common/replication/in-sync.ts';
+import { publishInSync } from '../../common/replication/in-sync.ts';
 import { activationOf } from '../../../cluster/record/epochs.ts';
 import { serviceReport } from '../../../cluster/reports/service.ts';
 import { addressOf } from '../../../cluster/voters/listed.ts';
@@ -20,16 +23,7 @@ import type { Input } from '../options.ts';
 import { sourceIn } from './connection.ts';
 import type { MemberFile, ServerState } from './observed.ts';
 import { positions } from './position.ts';
-import {
-  activeEpoch,
-  incarnationOf,
-  isHolder,
-  isPromoting,
-  memberDiskOf,
-  memberOf,
-  memberReport,
-  witnessNoteOf,
-} from './reports.ts';
+import { activeEpoch, incarnationOf, isHolder, isPromoting, memberDiskOf, memberOf, memberReport, witnessNoteOf } from './reports.ts';
 import { quorumNames } from './role-settings.ts';
 import type { Standby } from './testimony.ts';
 import { countedPosition, isStray, standbyTestimony } from './testimony.ts';
@@ -100,7 +94,7 @@ const reportOf = (seen: Omit<Present, 'role'>) => {
     capable: true,
     commits: !server.readOnly && server.standbyNames !== '' && server.commitsWait ? 'lossless' : 'async',
     acknowledges:
-      server.streams && record?.voters.at(-1)?.members.some(({ instance }) => instance === self) === true,
+      server.streams && record?.voters.at(-1)?.members.some(({ instance }) => instance === self) === true && !isMuted(input, facts),
     stalled: server.isStalled,
     ...(isStandby && standbyTestimony(opened, standbyOf(seen, opened))),
     ...(fenced !== undefined && { fenced }),
@@ -174,6 +168,7 @@ export const presentOf = (input: Input, facts: Facts, observed: Observed): Prese
       origin: { defaults: Math.max(3, defaultsOf(observed) ?? 0), adopted },
       released: closed?.incarnation === incarnation ? closed.epochs : [],
       cancellable: true,
+      mostAcks: 2,
     },
   });
   return { ...seen, role };
@@ -235,6 +230,16 @@ const ofServer = (present: Present): Published => {
   };
 };
 
+const replicaOf = ({ server, role, observed }: Present): OwnServer['replica'] =>
+  server.readOnly
+    ? {
+        passive: role.local.passive,
+        streams: server.streams,
+        lagSeconds: server.isReplayPaused ? undefined : server.lagSeconds,
+        freeBytes: memberDiskOf(observed)?.totalBytes ? memberDiskOf(observed)?.freeBytes : undefined,
+      }
+    : undefined;
+
 export const publishMember = (input: Input, observed: Observed, facts: Facts): Published => {
   const [member, present] = [memberOf(observed), presentOf(input, facts, observed)];
   const isOrdered = memberDiskOf(observed)?.order.kind === 'ok';
@@ -251,5 +256,7 @@ export const publishMember = (input: Input, observed: Observed, facts: Facts): P
         !isRestarting(input, facts, observed) && { down: true, starts: isStarting(observed) }),
     }),
     ...(typeof present !== 'string' && !isPromoting(observed) && ofServer(present)),
+    // The primary alone decides whose acknowledgements count.
+    ...publishInSync(input, facts, { mute: false, replica: typeof present === 'string' ? undefined : replicaOf(present) }),
   };
 };

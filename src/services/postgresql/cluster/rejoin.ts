@@ -74,6 +74,9 @@ export const obstacleOf = (
     : undefined;
 };
 
+/** Where a failover may lack a witness, each must have all that the primary has, also what it got after its claim. */
+export const needsPosition = ({ entry }: HolderReport): boolean => (entry.lossless?.acks ?? 1) > 1;
+
 /** Whether the primary itself must be asked: to confirm an obstacle, for a witness's note, or for why the receiver fails. */
 export const needsAnswer = (
   input: Input,
@@ -87,7 +90,7 @@ export const needsAnswer = (
     note?.marks.includes(member.server) !== true ||
     (note.epoch === primary.entry.epoch
       ? note.voters < primary.waitsForList
-      : !hasCaughtUp({ server: member.server, position: server.executed, note })) ||
+      : needsPosition(primary) || !hasCaughtUp({ server: member.server, position: server.executed, note })) ||
     (server.source === primary.address && !server.streams) ||
     obstacleOf(input, facts, { member, server }, primary) !== undefined
   );

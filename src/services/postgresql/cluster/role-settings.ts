@@ -1,5 +1,7 @@
 /** The settings that make a server a primary, a replica or a draining standby. A reload applies them. Pure. */
 
+import { activeEpoch } from './reports.ts';
+import { mutedVoters } from '../../common/replication/in-sync.ts';
 import { isNoted } from '../../../model/note.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { DoWant } from '../../../model/want.ts';
@@ -29,13 +31,13 @@ export const roleSettings: readonly string[] = [
 /** No standby has this name, so a server that a person promotes acknowledges no commit. */
 export const noStandby = 'hostkeel-promotes';
 
-export const quorumNames = ({ facts }: Pick<Pass, 'facts'>): string => {
-  const self = lastKnown(facts.identity)?.value.instance;
+export const quorumNames = ({ input, facts }: Pick<Pass, 'input' | 'facts'>): string => {
+  const excluded = [lastKnown(facts.identity)?.value.instance, ...mutedVoters(input, facts)];
   const voters = lastKnown(facts.roles)?.value.voters.at(-1)?.members ?? [];
   const names = voters
-    .filter(({ instance }) => instance !== self)
+    .filter(({ instance }) => !excluded.includes(instance))
     .map(({ instance }) => standbyName(instance));
-  return `ANY 1 (${names.join(', ') || `"${noStandby}"`})`;
+  return `ANY ${activeEpoch(facts)?.lossless?.acks ?? 1} (${names.join(', ') || `"${noStandby}"`})`;
 };
 
 /** A receiver that gives up soon lets its agent vote. The sender's limit bounds the primary's shutdown. */

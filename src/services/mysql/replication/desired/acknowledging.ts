@@ -1,17 +1,15 @@
 /** Makes a replica acknowledge the primary's commits, and notes when it is a witness of them (docs/durability.md). Pure. */
 
+import { isMuted } from '../../../common/replication/in-sync.ts';
+import { isPrimaryWritable } from './stranded.ts';
+import { staleAfterMs } from '../../../../model/report.ts';
 import { highestClaim } from '../../../../cluster/record/epochs.ts';
 import { isCurrent } from '../../../../failover/lossless/testimony.ts';
 import { isGone } from '../../../../failover/role/voters.ts';
 import { lastKnown } from '../../../../model/reading.ts';
 import type { Want } from '../../../../model/want.ts';
-import {
-  inIncarnation,
-  isUnattached,
-  unattachedNote,
-  witnessNote,
-} from '../../../common/replication/notes.ts';
-import { evenPaused, note, sql, waitFor } from '../../desired/steps.ts';
+import { inIncarnation, isUnattached, unattachedNote, witnessNote } from '../../../common/replication/notes.ts';
+import { evenPaused, notAfter, note, sql, waitFor } from '../../desired/steps.ts';
 import { acknowledge, reconnect } from '../../dialect/semi-sync.ts';
 import type { Observed } from '../../observed.ts';
 import { notesOf, wantedOf } from '../durability.ts';
@@ -28,14 +26,14 @@ const votesIn = ({ present: { role } }: ReplicaContext): number | undefined =>
 
 /** Only voters are asked before a failover, so a lossless primary must get acknowledgements only from voters. */
 const shouldAcknowledge = (follow: ReplicaContext): boolean => {
-  if (follow.present.role.local.passive !== undefined) return false;
+  if (follow.present.role.local.passive !== undefined || isMuted(follow.input, follow.facts)) return false;
   const wanted = wantedOf(follow.input.options, follow.facts);
   return isLossless(follow) || wanted === 'lossless' ? votesIn(follow) !== undefined : wanted === 'semi-sync';
 };
 
 /**
  * Turns this replica's acknowledgements on or off. The setting takes effect when the receiver connects. It is restarted only
- * beside a running applier, which keeps the relay log.
+ * beside a running applier, which keeps the relay log, or to leave the in-sync set.
  */
 export const acknowledgeWants = (follow: ReplicaContext): readonly Want[] => {
   const { stage, input, dialect, present, decision } = follow;
@@ -46,11 +44,14 @@ export const acknowledgeWants = (follow: ReplicaContext): readonly Want[] => {
   const isMute =
     on && streams && !semiSync.acknowledges && isLossless(follow) && replication.sql === 'running';
   if (semiSync.replica === on && !isMute) return [];
-  const restarts = replication !== undefined && replication.io !== 'stopped' && replication.sql === 'running';
+  const isLeaving = isMuted(input, follow.facts) && isPrimaryWritable(follow);
+  const restarts = replication !== undefined && replication.io !== 'stopped' && (replication.sql === 'running' || isLeaving);
   const { name } = dialect;
-  const statements = restarts ? reconnect(name, acknowledge(name, on)) : acknowledge(name, on);
+  const statements = restarts ? reconnect(name, acknowledge(name, on), replication.sql !== 'running') : acknowledge(name, on);
   const because = on ? 'the primary may wait for this replica' : 'the primary must not count on this replica';
-  const switched = sql(stage, 'acknowledge', input.options.socket, statements, because);
+  const step = sql(stage, 'acknowledge', input.options.socket, statements, because);
+  // A later pass may have confirmed that this server is mute.
+  const switched = on ? notAfter(step, follow.facts.at.mono + staleAfterMs) : step;
   return [
     // A paused host whose server has restarted may be the only replica left.
     isLossless(follow) ? evenPaused(switched) : switched,

@@ -73,7 +73,7 @@ const beforeWaiting = (context: RoleContext): readonly Want[] => {
  * The other voters, if none has the data and so none can acknowledge. A copy of a server whose commits wait would never end,
  * so a lossless primary stays read-only meanwhile.
  */
-const emptyReplicas = (context: RoleContext): readonly string[] => {
+export const emptyReplicas = (context: RoleContext): readonly string[] => {
   const { role } = context.present;
   if (!isLossless(context) || role.voters.kind !== 'agreed') return [];
   const others = role.voters.entry.members.filter(({ instance }) => instance !== role.self.instance);

@@ -1,4 +1,5 @@
 /** What a decision does to a server's commits: as src/services/mysql/replication/desired/{leaving,waiting,primary}.ts. */
+import { keepSet } from './in-sync.ts';
 import { highestClaim } from '../../../../../src/cluster/record/epochs.ts';
 import { decideAcknowledgement } from '../../../../../src/failover/role/acknowledge.ts';
 import type { RoleDecision } from '../../../../../src/failover/role/types.ts';
@@ -106,6 +107,7 @@ export const act = (world: CommitWorld, member: Member, pass: Pass): void => {
   const { agent, server, disk, db } = member;
   agent.published = statusIn(member, pass);
   db.hold = holdFileOf(member, pass);
+  keepSet(world, member, pass);
   if (pass.up && server.up && input.local.start === `s${server.start}`) {
     const { fenced, fencedWith } = input.durability?.report ?? {};
     if (fenced !== undefined && fencedWith !== undefined) db.notes.fenced = { fenced, fencedWith };

@@ -1,4 +1,7 @@
 /** The successor rule of docs/internals/protocol.md, switched off or broken in one part, with the histories in which that part counts. */
+import { decideInSync } from '../../../../../src/failover/in-sync/decide.ts';
+import { soleReceivers } from './histories.ts';
+import { unnoticedReturns } from './histories.ts';
 import type fc from 'fast-check';
 import type { RoleInput } from '../../../../../src/failover/role/types.ts';
 import type { RoleRecord } from '../../../../../src/model/roles.ts';
@@ -40,6 +43,20 @@ export const broken: { readonly [part: string]: readonly [CommitRules, fc.Arbitr
   'no witness has to catch up after a voter has left': [
     recorded(({ voters }) => ({ voters: voters.slice(-1) })),
     departures(),
+  ],
+  'a replica leaves the in-sync set without being locked out': [
+    {
+      ...commitRules,
+      inSync: (input, primary, since) => {
+        const decision = decideInSync(input, { ...primary, shutOut: input.durability?.inSync?.set?.muted ?? [] }, since);
+        return decision && { ...decision, toLock: [] };
+      },
+    },
+    unnoticedReturns(),
+  ],
+  'a replica leaves the in-sync set before another has its commits': [
+    { ...commitRules, inSync: (input, primary, since) => decideInSync(input, { ...primary, position: '' }, since) },
+    soleReceivers(),
   ],
   'a host that is no voter acknowledges': [{ ...commitRules, onlyVotersAcknowledge: false }, bystanders()],
 };

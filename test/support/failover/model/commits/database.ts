@@ -1,4 +1,6 @@
 /** A server of the model as far as commits go: those that wait, its two threads of replication, and its relay log. */
+import type { InSyncSet } from '../../../../../src/failover/in-sync/set.ts';
+import type { UnfitSince } from '../../../../../src/failover/in-sync/decide.ts';
 import type { Hold } from '../../../../../src/failover/lossless/hold.ts';
 import type { DrainNote, WitnessNote } from '../../../../../src/failover/lossless/testimony.ts';
 import type { Host } from '../host.ts';
@@ -23,6 +25,8 @@ export interface DiskNotes {
   unattached?: boolean;
   /** True ms. */
   astraySince?: number | undefined;
+  inSync?: InSyncSet | undefined;
+  unfit?: { readonly start: string; readonly since: UnfitSince };
 }
 
 /** `server.replicates` is the receiver, and `server.received` the relay log. */
@@ -45,6 +49,12 @@ export interface Database {
   /** True ms: until when a lock holds its applier, and until when nothing reaches its receiver. */
   lockedUntil: number;
   starvedUntil: number;
+  /** For how long a lock has held its applier. */
+  lagSeconds: number;
+  /** The hosts that cannot log in to it. A restart changes nothing. */
+  locked: readonly number[];
+  /** Its agent is of a release without the in-sync set. */
+  isOlder: boolean;
   notes: DiskNotes;
   /** The file that the hook reads. A reboot deletes it. */
   hold: readonly (readonly [subject: string, word: Hold])[];
@@ -66,6 +76,9 @@ export const makeDatabase = (dialect: Dialect): Database => ({
   boot: 0,
   lockedUntil: 0,
   starvedUntil: 0,
+  lagSeconds: 0,
+  locked: [],
+  isOlder: false,
   notes: {},
   hold: [],
 });

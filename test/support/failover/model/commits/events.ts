@@ -1,5 +1,6 @@
 /** What befalls the commits of the model besides all that befalls its hosts, and how such a history is played. */
 
+import { killAgent } from '../host.ts';
 import { quorumOf } from '../../../../../src/cluster/members/digest.ts';
 import { decidePromotion } from '../../../../../src/failover/promotion/decide.ts';
 import { befall, type Event } from '../events.ts';
@@ -20,7 +21,7 @@ export const commitKinds = [
 ] as const;
 
 export interface CommitEvent {
-  readonly kind: Event['kind'] | (typeof commitKinds)[number] | `Orchestrator ${Failing}`;
+  readonly kind: Event['kind'] | 'agent is downgraded' | 'agent is upgraded' | (typeof commitKinds)[number] | `Orchestrator ${Failing}`;
   /** `primary`: whoever the record names by then. */
   readonly who: number | 'primary';
   readonly other: number;
@@ -61,6 +62,13 @@ const befallCommits = (world: CommitWorld, { kind, who, other, after }: CommitEv
       if (!member.server.up) break;
       stopReplication(member);
       startReplication(member);
+      break;
+    case 'agent is downgraded':
+    case 'agent is upgraded':
+      // The manual has the primary's agent downgraded after a switchover.
+      if (kind === 'agent is downgraded' && member.id === holder) break;
+      member.db.isOlder = kind === 'agent is downgraded';
+      killAgent(member, world.now, world.now + 1_000);
       break;
     case 'durability is changed':
       world.option = world.option === 'lossless' ? 'async' : 'lossless';

@@ -1,5 +1,6 @@
 /** What the agent of a replica does while the primary stays: as src/services/mysql/replication/desired/{acknowledging,replica}.ts. */
 
+import { isMuted } from './in-sync.ts';
 import { highestClaim } from '../../../../../src/cluster/record/epochs.ts';
 import { isProved, successionOf } from '../../../../../src/cluster/record/handovers.ts';
 import { isCurrent } from '../../../../../src/failover/lossless/testimony.ts';
@@ -7,7 +8,7 @@ import { isRunning, successorOf, unsettled } from '../../../../../src/failover/r
 import { freshServer } from '../../../../../src/failover/role/server-report.ts';
 import type { RoleDecision } from '../../../../../src/failover/role/types.ts';
 import { isGone } from '../../../../../src/failover/role/voters.ts';
-import { isMadeBy, type Member, repoint, startApplier, startReplication, stopReceiver } from './database.ts';
+import { type Member, repoint, startApplier, startReplication, stopReceiver } from './database.ts';
 import type { Pass } from './look.ts';
 import type { CommitWorld } from './world.ts';
 
@@ -37,11 +38,17 @@ const acknowledge = (follow: Following): boolean => {
   const { world, member, input, db } = follow;
   const wanted = input.durability?.report.wanted;
   const votes = votesIn(follow) !== undefined || !world.commitRules.onlyVotersAcknowledge;
-  const on = isLossless(follow) || wanted === 'lossless' ? votes : wanted === 'semi-sync';
+  const on = isLossless(follow) || wanted === 'lossless' ? votes && !isMuted(input) : wanted === 'semi-sync';
   const isMute = on && isHere(follow) && db.connection?.acknowledges === false && db.applies;
   if (db.acknowledges === on && !isMute) return false;
   member.db.acknowledges = on;
-  if (input.local.receives === true && db.applies) {
+  const isLeaving = isMuted(input) && freshServer(input, follow.decision.writer.instance).readOnly === false;
+  if (input.local.receives === true && !db.applies && isLeaving) {
+    stopReceiver(member);
+    member.db.commands += 1;
+    if (db.dialect === 'mariadb') member.server.received = [];
+    member.server.replicates = true;
+  } else if (input.local.receives === true && db.applies) {
     stopReceiver(member);
     member.db.commands += 1;
     if (member.db.applies) member.server.replicates = true;
@@ -68,15 +75,16 @@ export const errantOf = ({
 }: Pick<Following, 'input' | 'decision'>): readonly string[] | undefined =>
   decision.executed === undefined ? undefined : input.gtid.lacks(decision.executed, input.local.executed);
 
-/** An old primary cuts off what it never acknowledged, if the record proves that (src/services/mysql/rejoin). */
+/** An old primary, or a replica of it, cuts off what was never acknowledged, if the record proves that (src/services/mysql/rejoin). */
 export const repairsItself = (
-  member: Member,
-  { record, input }: Pass,
+  member: Member, { record, input }: Pass,
   errant: readonly string[],
 ): boolean => {
-  const succession = record && successionOf(record, input.self);
+  const followed = record?.writers.find(({ epoch }) => epoch === member.db.notes.following)?.holder;
+  const author = input.local.source === undefined ? input.self : followed;
+  const succession = record && author && successionOf(record, author);
   if (record === undefined || succession === undefined || !isProved(record, succession)) return false;
-  return input.local.source === undefined && errant.every((row) => isMadeBy(member, row));
+  return errant.every((row) => row.startsWith(`${author?.instance}:`));
 };
 
 /** An old primary whose successor is lost too gets its copy from a witness (src/services/mysql/rejoin/stand-in.ts). */

@@ -108,11 +108,12 @@ export interface Recovered {
 
 const longestMs = 120_000;
 
-/** `mends`: lost hosts and links come back. Otherwise they stay lost. */
+/** `mends`: lost hosts and links come back, after `mendsAfterMs`. Otherwise they stay lost. */
 export const recovered = (
   history: CommitHistory,
   mends: boolean,
   prepare?: (world: CommitWorld) => void,
+  mendsAfterMs = 0,
 ): Recovered => {
   let longWaitMs = 0;
   const world = play(history, undefined, (fresh) => {
@@ -123,6 +124,7 @@ export const recovered = (
       longWaitMs = Math.max(longWaitMs, longWaitOf(fresh, member, decision));
     };
   });
+  world.run(mendsAfterMs);
   if (mends) heal(world);
   calm(world);
   const since = world.now;

@@ -1,11 +1,10 @@
 /** What an agent sees of its server's commits and publishes: as src/services/mysql/replication/durability.ts and observe-witness.ts. */
 
-import {
-  activationOf,
-  highestClaim,
-  lastActivated,
-  replacedByElection,
-} from '../../../../../src/cluster/record/epochs.ts';
+import type { PrimaryState } from '../../../../../src/failover/in-sync/decide.ts';
+import { inSyncReportOf } from './in-sync.ts';
+import { primaryStateOf } from './in-sync.ts';
+import { withoutSets } from './in-sync.ts';
+import { activationOf, highestClaim, lastActivated, replacedByElection } from '../../../../../src/cluster/record/epochs.ts';
 import { holdLines } from '../../../../../src/failover/lossless/hold.ts';
 import { wantedDurability } from '../../../../../src/failover/lossless/origin.ts';
 import type { DurabilityReport } from '../../../../../src/failover/lossless/report.ts';
@@ -34,6 +33,7 @@ export interface Pass {
   readonly marks: readonly string[];
   /** What the primary's server answered, if it was asked. */
   readonly primaryHas: string | undefined;
+  readonly primary: PrimaryState;
 }
 
 const gtid: Gtids = { ...words, contains: (a, b) => a === b || words.contains(a, b) };
@@ -85,6 +85,7 @@ const askPrimary = (
     return undefined;
   const primary = world.members.find(({ id }) => id === top.holder.instance);
   if (primary === undefined || primary === member || !world.reaches(member, primary)) return undefined;
+  if (primary.db.locked.includes(member.index)) return undefined;
   return [...primary.server.executed].filter((row) => !isMadeBy(member, row)).join(',');
 };
 
@@ -95,6 +96,7 @@ export const passOf = (world: CommitWorld, member: Member): Pass => {
   const source = sourceAddress(member);
   const input: RoleInput = {
     ...seen,
+    ...(db.isOlder && { peers: withoutSets(seen.peers) }),
     gtid,
     local: {
       ...seen.local,
@@ -107,6 +109,8 @@ export const passOf = (world: CommitWorld, member: Member): Pass => {
       option: world.option,
       report: reportOf(world, member, record),
       released: member.disk.closed,
+      ...(!db.isOlder && { inSync: db.notes.inSync ? { set: db.notes.inSync } : {} }),
+      ...(!db.isOlder && { mostAcks: world.mostAcks }),
     },
   };
   const [marks, primaryHas] = [world.commitRules.marks(member), askPrimary(world, member, record)];
@@ -117,11 +121,13 @@ export const passOf = (world: CommitWorld, member: Member): Pass => {
     db: { ...db },
     marks,
     primaryHas,
+    primary: primaryStateOf(world, member),
   };
 };
 
 /** All of it is as old as the look. */
-export const statusIn = (member: Member, { input, up, db }: Pass): PeerStatus => {
+export const statusIn = (member: Member, pass: Pass): PeerStatus => {
+  const [{ input, up, db }, inSync] = [pass, inSyncReportOf(pass)];
   const { local, self, durability } = input;
   const status = statusOf(member, input);
   const told = {
@@ -133,7 +139,7 @@ export const statusIn = (member: Member, { input, up, db }: Pass): PeerStatus =>
     ...(local.streams === true && db.applies ? { lagSeconds: 0 } : {}),
     ...(durability === undefined ? {} : { durability: durability.report }),
   };
-  const mysql = { server: self.server, adopted: false, ...(up ? told : {}) };
+  const mysql = { server: self.server, adopted: false, ...(up ? told : {}), ...(inSync && { inSync }) };
   return withBallot({ ...status, services: { ...status.services, mysql } }, input);
 };
 

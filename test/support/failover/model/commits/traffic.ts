@@ -37,7 +37,8 @@ const connect = (member: Member, source: Member): void => {
 export const receive = (world: CommitWorld, member: Member): void => {
   const { server, db } = member;
   const source = world.sourceOf(member);
-  if (source === undefined || !server.replicates) {
+  const isLockedOut = db.connection === undefined && source?.db.locked.includes(member.index) === true;
+  if (source === undefined || !server.replicates || isLockedOut) {
     db.connection = undefined;
     db.failed ||= server.replicates;
     return;
@@ -55,6 +56,7 @@ export const receive = (world: CommitWorld, member: Member): void => {
 
 export const apply = (world: CommitWorld, member: Member): void => {
   const { server, db } = member;
+  db.lagSeconds = world.now < db.lockedUntil ? db.lagSeconds + 0.2 : 0;
   if (!db.applies || world.now < db.lockedUntil || !world.chance.happens(member.applies)) return;
   for (const row of server.received) server.executed.add(row);
   server.received = [];

@@ -1,4 +1,5 @@
 /** The world of the model with commits that are written, received, acknowledged and applied (the successor rule in docs/internals/protocol.md). */
+import { decideInSync } from '../../../../../src/failover/in-sync/decide.ts';
 import { currentDefaults, type Durability } from '../../../../../src/failover/lossless/origin.ts';
 import type { RoleDecision, RoleInput } from '../../../../../src/failover/role/types.ts';
 import type { Elects } from '../../../../../src/model/election.ts';
@@ -29,6 +30,11 @@ export interface Setting {
   readonly elects: Elects | 'never';
 }
 
+/** As each driver's `mostAcks`. */
+const mostAcksOf = ({ dialect, elects }: Setting): number => (dialect !== 'mariadb' && elects === 'first' ? 2 : 1);
+
+const acksOf = (setting: Setting): number => (setting.count === 3 ? 1 : mostAcksOf(setting));
+
 /** The parts of the successor rule; a test breaks one of them. */
 export interface CommitRules {
   readonly decide: Rules['decide'];
@@ -36,6 +42,7 @@ export interface CommitRules {
   readonly holds: boolean;
   readonly marks: (member: Member) => readonly string[];
   readonly onlyVotersAcknowledge: boolean;
+  readonly inSync: typeof decideInSync;
 }
 
 export const commitRules: CommitRules = {
@@ -43,6 +50,7 @@ export const commitRules: CommitRules = {
   holds: true,
   marks: marksOf,
   onlyVotersAcknowledge: true,
+  inSync: decideInSync,
 };
 
 export class CommitWorld extends World {
@@ -70,7 +78,7 @@ export class CommitWorld extends World {
     super(count, seed, { ...houseRules, decide: rules.decide, roleStore, elects }, spares, {
       ...claim,
       origin: { defaults: currentDefaults, adopted: false },
-      ...(durability === 'lossless' ? { lossless: { acks: 1 } } : {}),
+      ...(durability === 'lossless' ? { lossless: { acks: acksOf(setting) } } : {}),
     });
     this.setting = setting;
     this.commitRules = rules;
@@ -88,7 +96,7 @@ export class CommitWorld extends World {
     if (index === 0) {
       db.epoch = 1;
       db.notes.unattached = true;
-      if (this.option !== 'async') db.waits = { acks: 1, forever: isLossless };
+      if (this.option !== 'async') db.waits = { acks: isLossless ? acksOf(this.setting) : 1, forever: isLossless };
       return;
     }
     db.applies = true;
@@ -97,6 +105,10 @@ export class CommitWorld extends World {
     db.notes.following = 1;
     if (isLossless && index < this.count)
       db.notes.witness = { epoch: 1, voters: 1, needs: '', marks: this.commitRules.marks(member) };
+  }
+
+  get mostAcks(): number {
+    return mostAcksOf(this.setting);
   }
 
   /** The server of `to` answers a connection from that host. */

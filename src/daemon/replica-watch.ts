@@ -1,0 +1,53 @@
+/**
+ * Wakes the loop when a replica is lost, stops, falls behind or is back, so that the in-sync set follows within seconds (the in-sync
+ * rule in docs/internals/protocol.md). It decides nothing.
+ */
+import { lastActivated } from '../cluster/record/epochs.ts';
+import { newestVoters } from '../cluster/voters/listed.ts';
+import { inSyncLagSeconds } from '../failover/in-sync/fitness.ts';
+import { successorLagSeconds } from '../failover/role/voters.ts';
+import type { Clock } from '../host/clock/port.ts';
+import type { Wakeups } from '../host/clock/wakeups.ts';
+import { lastKnown } from '../model/reading.ts';
+import { isFreshStatus } from '../model/report.ts';
+import type { RunningAgent } from './agent.ts';
+import type { OwnView } from './http/view-port.ts';
+import type { OlderAgentsDeps } from './status/older-agents.ts';
+
+export interface ReplicaWatchDeps {
+  readonly clock: Clock;
+  readonly agent: Pick<RunningAgent, 'facts' | 'config'>;
+  readonly peers: OlderAgentsDeps['peers'];
+  readonly serving: OwnView['serving'];
+  readonly wakeups: Pick<Wakeups, 'wake'>;
+}
+
+const everyMs = 1_500;
+
+/** On a replica, its server's state; on the primary, which agents answer. Undefined unless this host votes in a lossless epoch. */
+const look = async ({ agent, peers, serving }: ReplicaWatchDeps, signal: AbortSignal): Promise<string | undefined> => {
+  const { facts } = agent;
+  const record = facts && lastKnown(facts.roles)?.value;
+  const opened = record && lastActivated(record);
+  if (facts === undefined || record === undefined || opened?.lossless === undefined) return undefined;
+  const [self, key] = [lastKnown(facts.identity)?.value.instance, lastKnown(facts.secrets)?.value];
+  const voters = newestVoters(record)?.members ?? [];
+  if (key === undefined || !voters.some(({ instance }) => instance === self)) return undefined;
+  if (opened.holder.instance !== self) {
+    const { replica, receives, lagSeconds = 0 } = await serving();
+    return [replica, receives, lagSeconds > successorLagSeconds, lagSeconds > inSyncLagSeconds].join();
+  }
+  const others = voters.filter(({ instance }) => instance !== self);
+  const answers = await peers(agent.config).ask(others, key, { wake: false }, { signal, deadlineMs: 1_000 });
+  return answers.map(({ status }) => status !== undefined && isFreshStatus(status)).join();
+};
+
+export const watchReplicas = async (deps: ReplicaWatchDeps, signal: AbortSignal): Promise<void> => {
+  let before: string | undefined;
+  while (!signal.aborted) {
+    const now = await look(deps, signal).catch(() => before);
+    if (now !== undefined && before !== undefined && now !== before) deps.wakeups.wake("a replica's state has changed");
+    before = now;
+    await deps.clock.sleep(everyMs, signal).catch(() => undefined);
+  }
+};

@@ -1,0 +1,26 @@
+/** Whether a replica should acknowledge commits, as its own agent sees it (the in-sync rule in docs/internals/protocol.md). Pure. */
+import { successorLagSeconds } from '../role/voters.ts';
+
+/** A replica that lags more leaves the set, s. It returns once a successor may lag as much. */
+export const inSyncLagSeconds = 30;
+
+/** With less room, its receiver is about to stop in the middle of a write. */
+const leastFreeBytes = 16 * 1024 ** 2;
+
+export interface ReplicaState {
+  readonly isMuted: boolean;
+  readonly passive: string | undefined;
+  readonly streams: boolean;
+  /** Undefined unless it receives and applies. */
+  readonly lagSeconds: number | undefined;
+  readonly freeBytes: number | undefined;
+}
+
+/** Undefined if it should. A change of the text wakes the other agents, so it holds no figure. */
+export const whyUnfit = ({ isMuted, passive, streams, lagSeconds, freeBytes }: ReplicaState): string | undefined => {
+  if (passive !== undefined) return passive;
+  if (freeBytes !== undefined && freeBytes < leastFreeBytes) return 'its disk is full';
+  if (!streams) return 'it receives nothing from the primary';
+  if (lagSeconds === undefined) return 'it does not apply what it receives';
+  return lagSeconds > (isMuted ? successorLagSeconds : inSyncLagSeconds) ? 'it is far behind' : undefined;
+};

@@ -1,0 +1,124 @@
+/** Stage `<service>/in-sync`: each agent stores the in-sync set, and the primary's changes it. Pure. */
+import { isDeepStrictEqual } from 'node:util';
+import * as z from 'zod';
+import { lastActivated } from '../../../cluster/record/epochs.ts';
+import type { BaseFacts, ProfileInput } from '../../../engine/profile/profile.ts';
+import { decideInSync, type InSyncDecision, type PrimaryState } from '../../../failover/in-sync/decide.ts';
+import { type ReplicaState, whyUnfit } from '../../../failover/in-sync/fitness.ts';
+import { setToKeep } from '../../../failover/in-sync/follow.ts';
+import { type InSyncSet, inSyncFields, mutedIn } from '../../../failover/in-sync/set.ts';
+import { serverReport } from '../../../failover/role/server-report.ts';
+import type { RoleInput } from '../../../failover/role/types.ts';
+import { field } from '../../../model/fields.ts';
+import { declareNote, isNoted } from '../../../model/note.ts';
+import { lastKnown } from '../../../model/reading.ts';
+import type { Published } from '../../../model/report.ts';
+import type { DesiredStage, Want } from '../../../model/want.ts';
+import { sideStage } from '../desired-stage.ts';
+import { evenPaused, waitFor } from '../wants.ts';
+import { currentNote, inIncarnation } from './notes.ts';
+import { note } from './steps.ts';
+
+type Input = Pick<ProfileInput<unknown>, 'service' | 'config'>;
+
+export const inSyncNote = declareNote('<service>.in-sync', 'The newest in-sync set that this agent knows', {
+  ...inSyncFields,
+  incarnation: field.text('to which the epoch belongs'),
+});
+
+export const unfitNote = declareNote('<service>.unfit', 'On the primary: the replicas that are not fit to acknowledge', {
+  start: field.text("the epoch, and systemd's id of the server's start"),
+  since: z.record(z.string(), z.number()).describe('by instance, ms since boot'),
+});
+
+export const notedSet = (facts: BaseFacts, service: string): InSyncSet | undefined => {
+  const noted = currentNote(facts, inSyncNote(service));
+  if (noted === undefined) return undefined;
+  const { incarnation: _, ...set } = noted;
+  return set;
+};
+
+const knownSet = ({ service, config }: Input, facts: BaseFacts): InSyncSet | undefined => {
+  const incarnation = lastKnown(facts.members)?.value.incarnation ?? '';
+  return setToKeep({ ...facts, service, cluster: config.cluster.name, incarnation }, notedSet(facts, service));
+};
+
+/** The voters that may not acknowledge the commits of the newest activated epoch. */
+export const mutedVoters = (input: Input, facts: BaseFacts): readonly string[] => {
+  const record = lastKnown(facts.roles)?.value;
+  const opened = record && lastActivated(record);
+  return opened?.lossless === undefined ? [] : mutedIn(knownSet(input, facts), opened.epoch);
+};
+
+export const isMuted = (input: Input, facts: BaseFacts): boolean =>
+  mutedVoters(input, facts).includes(lastKnown(facts.identity)?.value.instance ?? '');
+
+export interface OwnServer {
+  readonly mute: boolean;
+  /** Undefined for a primary, and for a server that does not answer. */
+  readonly replica: Omit<ReplicaState, 'isMuted'> | undefined;
+}
+
+export const publishInSync = (input: Input, facts: BaseFacts, { mute, replica }: OwnServer): Published => {
+  const set = notedSet(facts, input.service);
+  const unfit = replica && whyUnfit({ ...replica, isMuted: isMuted(input, facts) });
+  const isAsked = set?.muted.includes(lastKnown(facts.identity)?.value.instance ?? '') === true;
+  return serverReport.write({
+    inSync: { ...(set && { set }), ...(isAsked && mute && { mute }), ...(unfit !== undefined && { unfit }) },
+  });
+};
+
+/** A fit replica has not converged until it acknowledges again, so that no other one restarts before. */
+export const untilInSync = (input: Input, facts: BaseFacts & Parameters<typeof serverReport.own>[0], primary: string): readonly Want[] =>
+  isMuted(input, facts) && serverReport.own(facts, input.service).inSync?.unfit === undefined
+    ? [waitFor('barrier', 'it is in the in-sync set again', [primary], 'a majority of the agents must store that first')]
+    : [];
+
+const stageName = (service: string): string => `${service}/in-sync`;
+
+const startOf = ({ acknowledged, local }: RoleInput): string => `${acknowledged?.epoch} ${local.start}`;
+
+export interface Primary {
+  readonly role: RoleInput;
+  readonly state: PrimaryState;
+}
+
+export const inSyncDecision = (facts: BaseFacts, { role, state }: Primary): InSyncDecision | undefined => {
+  const { start, since = {} } = unfitNote(role.service).read(facts.state);
+  return decideInSync(role, state, start === startOf(role) ? since : {});
+};
+
+const setText = ({ muted, out }: InSyncSet): string =>
+  muted.length === 0
+    ? 'all voters are in sync'
+    : muted.map((one) => `${one} ${out.includes(one) ? 'is outside the in-sync set' : 'may not acknowledge'}`).join(', ');
+
+const storing = (service: string, facts: BaseFacts, set: InSyncSet): Want =>
+  evenPaused(
+    note(stageName(service), `set-${set.number}`, { notes: inSyncNote(service).write(inIncarnation(facts, set)) }, setText(set)),
+  );
+
+const primaryWants = (facts: BaseFacts, primary: Primary): readonly Want[] => {
+  const decision = inSyncDecision(facts, primary);
+  if (decision === undefined) return [];
+  const [{ next, unfitSince: since, pending, due }, { service }] = [decision, primary.role];
+  const unfit = unfitNote(service);
+  const notes = Object.keys(since).length === 0 ? unfit.clear() : unfit.write({ start: startOf(primary.role), since });
+  const changing = waitFor('barrier', 'the in-sync set has changed', pending, 'a failover needs every replica in it');
+  return [
+    ...(isNoted(facts.state, notes) ? [] : [evenPaused(note(stageName(service), 'unfit', { notes }, "a replica's state has changed"))]),
+    ...(next === undefined ? [] : [storing(service, facts, next)]),
+    ...(pending.length === 0 ? [] : [{ ...changing, idle: true as const, ...(due !== undefined && { due }) }]),
+  ];
+};
+
+/** `primary`: this host's server, if it answers. */
+export const inSyncWants = (input: Input, facts: BaseFacts, primary: Primary | undefined): readonly Want[] => {
+  const [noted, known] = [notedSet(facts, input.service), knownSet(input, facts)];
+  if (known !== undefined && !isDeepStrictEqual(known, noted)) return [storing(input.service, facts, known)];
+  return primary === undefined ? [] : primaryWants(facts, primary);
+};
+
+/** A stage of the set exists only while it has work. No other work delays it, and its failure delays no role. */
+export const inSyncStages = (service: string, wants: readonly Want[], name = stageName(service)): readonly DesiredStage[] =>
+  wants.length === 0 ? [] : [{ ...sideStage({ service, name, timeoutMs: 10_000, because: 'commits wait for replicas' }, wants), movesRoles: true }];

@@ -1,0 +1,75 @@
+/** A replica is in maintenance, full or cut off, and then the primary is lost: the cluster goes on without a person. */
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import type { Host } from '../../../lab/bed/index.ts';
+import { agentYaml, type Cluster, layCluster, postgresqlYaml } from '../../../lab/cluster/cluster.ts';
+import { attachDataDisks, dataPathOf } from '../../../lab/cluster/data-disks.ts';
+import { untilOutOfSync } from '../../../lab/cluster/in-sync.ts';
+import { sentenceOf, sql, untilAnswered, writableHostsOf } from '../../../lab/cluster/look.ts';
+import { unitOf } from '../../../lab/cluster/server.ts';
+import { patiently, underLoad } from '../../support/postgresql/cluster.ts';
+
+const acknowledgers = {
+  mariadb: "SELECT variable_value AS n FROM information_schema.global_status WHERE variable_name = 'rpl_semi_sync_master_clients'",
+  postgresql: 'SELECT count(*) AS n FROM pg_stat_replication WHERE sync_priority > 0',
+};
+
+describe.each([
+  ['mariadb', agentYaml],
+  ['postgresql', postgresqlYaml],
+] as const)('%s', { timeout: 600_000 }, (server, yaml) => {
+  let cluster: Cluster;
+  const countOn = async (primary: Host) => Number((await sql(primary, acknowledgers[server]))[0]?.['n']);
+
+  beforeAll(async () => {
+    cluster = await layCluster({ name: 'in-sync', server, yaml });
+    for (const host of cluster.hosts) await attachDataDisks(host);
+    await cluster.bed.bootAll();
+  }, 600_000);
+  afterAll(() => cluster?.down(), 120_000);
+
+  it('promotes the other replica while one is in maintenance, and commits once that is back', async () => {
+    await underLoad(cluster, async (load, [primary, stopped, other]) => {
+      await stopped.run(['agent', 'pause', '--reason', 'maintenance']);
+      await stopped.run(['systemctl', 'stop', unitOf(stopped)]);
+      await untilOutOfSync([other], stopped);
+      expect(await sentenceOf(primary)).not.toContain('would be survived');
+      await primary.pullPlug();
+      await expect.poll(() => writableHostsOf([other]).catch(() => []), patiently).toEqual([other.name]);
+      await stopped.run(['agent', 'resume']);
+      await load.untilAcknowledged(Date.now(), [other], 120_000);
+      await primary.boot();
+    });
+  });
+
+  it('takes no acknowledgement from a replica that returns unnoticed, until its agent is back', async () => {
+    await underLoad(cluster, async (load, [primary, away, other]) => {
+      await cluster.bed.partition([away.name], [primary.name, other.name]);
+      await away.run(['systemctl', 'stop', 'hostkeel']);
+      await untilOutOfSync([other], away);
+      await cluster.bed.heal();
+      const isTrying = async () =>
+        server === 'mariadb'
+          ? /Access denied|locked/.test(String((await sql(away, 'SHOW SLAVE STATUS'))[0]?.['Last_IO_Error']))
+          : (await sql(primary, 'SELECT pid FROM pg_stat_replication WHERE flush_lsn IS NOT NULL AND sync_priority = 0')).length > 0;
+      await expect.poll(isTrying, patiently).toBe(true);
+      expect(await countOn(primary)).toBe(1);
+      await load.untilAcknowledged(Date.now(), [primary]);
+      await away.run(['systemctl', 'start', '--no-block', 'hostkeel']);
+      await expect.poll(() => countOn(primary), patiently).toBe(2);
+      await untilAnswered(primary, ['status'], 0, 'would be survived.');
+    });
+  });
+
+  it('promotes the other replica while one has a full disk', async () => {
+    await underLoad(cluster, async (load, [primary, full, other]) => {
+      const disk = full.disk(dataPathOf(full));
+      await disk.fill();
+      await untilOutOfSync([other], full);
+      await primary.pullPlug();
+      await expect.poll(() => writableHostsOf([other]).catch(() => []), patiently).toEqual([other.name]);
+      await disk.mend();
+      await load.untilAcknowledged(Date.now(), [other], 180_000);
+      await primary.boot();
+    });
+  });
+});

@@ -1,0 +1,72 @@
+/** The agents' part in the in-sync set: as src/services/common/replication/in-sync.ts, with MySQL's locks. */
+import { isDeepStrictEqual } from 'node:util';
+import { lastActivated } from '../../../../../src/cluster/record/epochs.ts';
+import type { PrimaryState } from '../../../../../src/failover/in-sync/decide.ts';
+import { whyUnfit } from '../../../../../src/failover/in-sync/fitness.ts';
+import { setToKeep } from '../../../../../src/failover/in-sync/follow.ts';
+import { type InSyncReport, mutedIn } from '../../../../../src/failover/in-sync/set.ts';
+import { serverReport } from '../../../../../src/failover/role/server-report.ts';
+import type { RoleInput } from '../../../../../src/failover/role/types.ts';
+import type { PeerAnswer } from '../../../../../src/model/peer.ts';
+import { lastKnown } from '../../../../../src/model/reading.ts';
+import { addressOf } from '../../../builders/mysql.ts';
+import { logOf, type Member } from './database.ts';
+import type { Pass } from './look.ts';
+import type { CommitWorld } from './world.ts';
+
+export const isMuted = (input: RoleInput): boolean => {
+  const [record, inSync] = [lastKnown(input.roles)?.value, input.durability?.inSync];
+  const opened = record && lastActivated(record);
+  if (inSync === undefined || opened?.lossless === undefined) return false;
+  return mutedIn(setToKeep(input, inSync.set), opened.epoch).includes(input.self.instance);
+};
+
+export const inSyncReportOf = ({ input, up, db }: Pass): InSyncReport | undefined => {
+  const [{ local, self }, inSync] = [input, input.durability?.inSync];
+  const isMute = !up || !(db.acknowledges || db.connection?.acknowledges);
+  const streams = local.streams === true;
+  const lagSeconds = streams && db.applies ? db.lagSeconds : undefined;
+  const replica = { isMuted: isMuted(input), passive: undefined, streams, lagSeconds, freeBytes: undefined };
+  const unfit = up && !local.open ? whyUnfit(replica) : undefined;
+  return inSync && { ...inSync, ...(isMute && inSync.set?.muted.includes(self.instance) && { mute: true }), ...(unfit && { unfit }) };
+};
+
+/** What an older agent can read of its peers. */
+export const withoutSets = (peers: readonly PeerAnswer[]): readonly PeerAnswer[] =>
+  peers.map((peer) => {
+    const { status } = peer;
+    const mysql = { ...status?.services['mysql'], ...serverReport.write({ inSync: null }) };
+    return status ? { ...peer, status: { ...status, services: { ...status.services, mysql } } } : peer;
+  });
+
+const receiversOf = (world: CommitWorld, { index }: Member): readonly Member[] =>
+  world.members.filter(({ powered, server, db }) => powered && server.up && server.master === index && db.connection);
+
+export const primaryStateOf = (world: CommitWorld, member: Member): PrimaryState => {
+  const receivers = receiversOf(world, member);
+  return {
+    shutOut: world.members.filter((one) => member.db.locked.includes(one.index) && !receivers.includes(one)).map(({ id }) => id),
+    sendsTo: receivers.map(({ id }) => addressOf(id)),
+    position: [...logOf(member)].join(','),
+  };
+};
+
+const lock = (world: CommitWorld, member: Member, instances: readonly string[]): void => {
+  member.db.locked = world.members.filter(({ id }) => instances.includes(id)).map(({ index }) => index);
+  for (const { index, db } of receiversOf(world, member)) if (member.db.locked.includes(index)) db.connection = undefined;
+};
+
+export const keepSet = (world: CommitWorld, member: Member, { input, record, up, primary }: Pass): void => {
+  const [{ notes }, inSync, opened] = [member.db, input.durability?.inSync, record && lastActivated(record)];
+  if (inSync === undefined || opened === undefined) return;
+  const start = `${input.acknowledged?.epoch} ${input.local.start}`;
+  const decision = up ? world.commitRules.inSync(input, primary, notes.unfit?.start === start ? notes.unfit.since : {}) : undefined;
+  const known = setToKeep(input, inSync.set);
+  if (!isDeepStrictEqual(known, inSync.set)) notes.inSync = known;
+  else if (decision !== undefined)
+    Object.assign(notes, { inSync: decision.next ?? known, unfit: { start, since: decision.unfitSince } });
+  if (!up || !member.server.up) return;
+  if (opened.lossless === undefined || opened.holder.instance !== member.id || input.durability?.released.includes(opened.epoch))
+    lock(world, member, []);
+  else if (decision !== undefined) lock(world, member, decision.toLock.map(({ instance }) => instance));
+};
