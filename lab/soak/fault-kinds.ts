@@ -14,6 +14,8 @@ export interface Fault {
   /** It lasts this long at most, ms. Absent: until writes are back, or it is clear that they wait for its end. */
   readonly briefMs?: number;
   readonly needsOrchestrator?: true;
+  /** It is the loss of the host, of which status foretells the outcome. */
+  readonly isLoss?: true;
   /** The cluster was laid with `attachDataDisks`. */
   readonly needsDisk?: true;
   readonly begin: (cluster: Cluster, host: Host) => Promise<End>;
@@ -22,7 +24,7 @@ export interface Fault {
 const nothing: End = async () => undefined;
 
 /** The unit may have no process at that moment, and its host no power. */
-const signal = async (host: Host, name: string, unit: string, whom = 'main'): Promise<void> => {
+export const signal = async (host: Host, name: string, unit: string, whom = 'main'): Promise<void> => {
   if (host.leaderPid() !== undefined)
     await host.exec(['systemctl', 'kill', `--kill-whom=${whom}`, '-s', name, unit]);
 };
@@ -107,12 +109,13 @@ const keptFull: Fault['begin'] = async (cluster, host) => {
 export const faults: readonly Fault[] = [
   {
     name: 'power lost',
+    isLoss: true,
     begin: (_, host) => host.pullPlug().then(() => () => host.boot()),
   },
   ...ofProcess('server'),
   ...ofProcess('agent'),
   ...ofProcess('Orchestrator'),
-  { name: 'cut off from everybody', begin: cut((others) => [...others, 'bridge']) },
+  { name: 'cut off from everybody', isLoss: true, begin: cut((others) => [...others, 'bridge']) },
   { name: 'cut off from its peers', begin: cut((others) => others) },
   { name: 'cut off from one peer', begin: cut((others) => others.slice(0, 1)) },
   { name: 'cut off for a moment', briefMs: 9_000, begin: cut((others) => others) },

@@ -1,6 +1,8 @@
 /**
- * `faults [--count N] [--only TEXT]`: one cluster under load goes through random faults, a third of them with a second one during
- * the repair. The clients' ledger checks each round, and no operator helps. With `--only`, the first fault of each round has TEXT in its name.
+ * `faults [--count N] [--only TEXT] [--standing TEXT] [--hosts N]`: one cluster under load goes through random faults, a third of them
+ * with a second one during the repair. The clients' ledger checks each round, and no operator helps. With `--only`, the first fault
+ * of each round has TEXT in its name. Half of the rounds have a standing trouble instead of a second fault; with `--standing` all have
+ * one with TEXT in its name, or `any`.
  * Backups run meanwhile, and the ledger also checks restores at the end.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -11,15 +13,16 @@ import { faultsOf, type Load, startLoad } from '../client/load.ts';
 import type { Row } from '../client/row.ts';
 import { type Cluster, layCluster } from '../cluster/cluster.ts';
 import { attachDataDisks } from '../cluster/data-disks.ts';
-import { sentenceOf, until, untilAnswered, untilConverged, writableHostsOf } from '../cluster/look.ts';
+import { agent, sentenceOf, until, untilAnswered, untilConverged, writableHostsOf } from '../cluster/look.ts';
 import { topEpoch } from '../cluster/record.ts';
 import { sharedDisk } from '../cluster/shared-disk.ts';
 import { streamsFrom, untilTopologyIs } from '../cluster/standing.ts';
 import { type Fault, faults } from './fault-kinds.ts';
 import { optionsOf, sharedUsage, untilClusterReady, yamlOf } from './options.ts';
+import { standingTroubles } from './standing-troubles.ts';
 import { backUp, backupTarget, checkRestores, withBackups } from './restored-ledger.ts';
 
-const usage = `usage: npm run soak -- faults [--count N] [--only TEXT] ${sharedUsage}`;
+const usage = `usage: npm run soak -- faults [--count N] [--only TEXT] [--standing TEXT|any] [--hosts N] ${sharedUsage}`;
 
 /** A fault that has lasted this long without a commit ends: the cluster may be unable to do without that host, ms. */
 const longestMs = 30_000;
@@ -30,6 +33,8 @@ const repairMs = 150_000;
 interface Kinds {
   readonly first: readonly Fault[];
   readonly second: readonly Fault[];
+  /** The troubles that may last meanwhile, and the share of the rounds that have one. */
+  readonly standing?: { readonly troubles: readonly Fault[]; readonly share: number };
 }
 
 interface Strike {
@@ -39,16 +44,23 @@ interface Strike {
 }
 
 /** The first fault is mostly the primary's. The second hits another host. */
+const pick = <T>(chance: Chance, among: readonly T[]): T => among[Math.floor(chance.number(among.length))] as T;
+
+/** The first fault is mostly the primary's. The second hits another host. */
 const draw = (chance: Chance, kinds: Kinds, hosts: readonly Host[], primary: Host): readonly Strike[] => {
-  const pick = <T>(among: readonly T[]): T => among[Math.floor(chance.number(among.length))] as T;
-  const first = { fault: pick(kinds.first), host: chance.happens(0.7) ? primary : pick(hosts), afterMs: 0 };
+  const first = { fault: pick(chance, kinds.first), host: chance.happens(0.7) ? primary : pick(chance, hosts), afterMs: 0 };
   const others = hosts.filter((host) => host !== first.host);
-  const second = {
-    fault: pick(kinds.second),
-    host: pick(others),
-    afterMs: Math.round(chance.number(12_000)),
-  };
+  const second = { fault: pick(chance, kinds.second), host: pick(chance, others), afterMs: Math.round(chance.number(12_000)) };
   return chance.happens(1 / 3) ? [first, second] : [first];
+};
+
+/** How long a standing trouble lasts before the fault, ms. */
+const standingMs = 20_000;
+
+/** Whether status says that the loss of the primary would be survived; undefined if it does not know. */
+const forecastOf = async (primary: Host): Promise<boolean | undefined> => {
+  const { stdout } = await agent(primary, 'status', '--format', 'json');
+  return JSON.parse(stdout).cluster.survives;
 };
 
 const strike = async (
@@ -56,12 +68,16 @@ const strike = async (
   load: Load,
   { fault, host, afterMs }: Strike,
   share: number,
+  forecast?: boolean,
 ): Promise<void> => {
   await sleep(afterMs);
   const end = await fault.begin(cluster, host);
-  if (fault.briefMs !== undefined) await sleep(share * fault.briefMs);
-  else await load.untilAcknowledged(Date.now() + 5_000, cluster.hosts, longestMs).catch(() => undefined);
+  const commitsWithin = (ms: number): Promise<boolean> =>
+    load.untilAcknowledged(Date.now() + 5_000, cluster.hosts, ms).then(() => true, () => false);
+  const commits = await (fault.briefMs === undefined ? commitsWithin(forecast ? repairMs : longestMs) : sleep(share * fault.briefMs));
   await end();
+  if (forecast !== undefined && commits !== forecast)
+    throw new Error(`status foretold that this would ${forecast ? '' : 'not '}be survived`);
 };
 
 /** A report of convergence may be older than the fault, so the servers are asked too. */
@@ -96,15 +112,28 @@ export const playRound = async (
   const { hosts, aws } = cluster;
   // The idle client is to be gone when another server writes. A host that is cut off cannot tell it.
   const load = await startLoad(cluster, { idle: false });
-  const strikes = draw(chance, kinds, hosts, load.writer);
+  const { troubles = [], share = 0 } = kinds.standing ?? {};
+  const trouble = share > 0 && chance.happens(share) ? pick(chance, troubles) : undefined;
+  const troubled = trouble && pick(chance, hosts.filter((host) => host !== load.writer));
+  const strikes = draw(chance, kinds, hosts.filter((host) => host !== troubled), load.writer).slice(0, trouble ? 1 : 2);
   const what = strikes
     .map(({ fault, host, afterMs }) => {
       const when = afterMs === 0 ? '' : `after ${(afterMs / 1_000).toFixed(1)} s `;
       return `${when}${host === load.writer ? 'primary' : 'replica'} ${host.name}: ${fault.name}`;
     })
     .join('; ');
-  process.stdout.write(`${number}. ${new Date().toISOString().slice(11, 19)} ${what}: `);
-  await Promise.all(strikes.map((one) => strike(cluster, load, one, chance.number(1))));
+  const during = trouble === undefined ? '' : `with ${trouble.name}, `;
+  process.stdout.write(`${number}. ${new Date().toISOString().slice(11, 19)} ${during}${what}: `);
+  const endTrouble = troubled && (await trouble.begin(cluster, troubled));
+  if (trouble !== undefined) await sleep(standingMs);
+  const forecast = await forecastOf(load.writer);
+  process.stdout.write(`foretold ${forecast === undefined ? 'nothing' : forecast ? 'survival' : 'an outage'}, `);
+  const isForetold = strikes.length === 1 && strikes[0]?.fault.isLoss && strikes[0].host === load.writer;
+  try {
+    await Promise.all(strikes.map((one) => strike(cluster, load, one, chance.number(1), isForetold ? forecast : undefined)));
+  } finally {
+    await endTrouble?.();
+  }
   await load.untilAcknowledged(Date.now(), hosts, repairMs);
   await untilStreaming(hosts);
   // A server that found its disk full tries again after a minute, and a rebuilt one may replay all the logs.
@@ -118,7 +147,7 @@ export const playRound = async (
   const moved = seen.writer !== load.writer;
   const { reason } = await topEpoch(aws);
   console.log(`${(seen.outageMs / 1_000).toFixed(1)} s without a commit${moved ? `, ${reason}` : ''}`);
-  return { what, isSingle: strikes.length === 1, moved, gapMs: seen.outageMs, rows: seen.rows };
+  return { what, isSingle: strikes.length === 1 && trouble === undefined, moved, gapMs: seen.outageMs, rows: seen.rows };
 };
 
 const spread = (title: string, rounds: readonly Round[]): string => {
@@ -140,25 +169,32 @@ const tableOf = (rounds: readonly Round[]): string =>
       rounds.filter(({ isSingle, moved }) => isSingle && moved),
     ),
     spread(
-      'two faults',
+      'two faults, or one in a standing trouble',
       rounds.filter(({ isSingle }) => !isSingle),
     ),
   ].join('\n');
 
 /** Ends at the first round that fails. Its seed and number play it again, though not with the same timing. */
 export const playFaults = async (args: readonly string[]): Promise<boolean> => {
-  const options = optionsOf(args, { count: '100', only: '' }, usage);
+  const options = optionsOf(args, { count: '100', only: '', standing: '', hosts: '3' }, usage);
   const [{ seed, byAgents, only }, count] = [options, Number(options.count)];
   if (!(count >= 1)) throw new Error(`--count ${options.count}: must be at least 1; ${usage}`);
-  const all = faults.filter(({ needsOrchestrator }) => !(byAgents && needsOrchestrator));
-  const kinds = { first: all.filter(({ name }) => name.includes(only)), second: all };
+  if (!['3', '5', '7'].includes(options.hosts)) throw new Error(`--hosts ${options.hosts}: must be 3, 5 or 7; ${usage}`);
+  const applies = ({ needsOrchestrator }: Fault): boolean => !(byAgents && needsOrchestrator);
+  const [all, lasting] = [faults.filter(applies), standingTroubles.filter(applies)];
+  const troubles = lasting.filter(({ name }) => options.standing === 'any' || name.includes(options.standing));
+  if (troubles.length === 0)
+    throw new Error(`--standing ${options.standing} matches none of: ${lasting.map(({ name }) => name).join(', ')}`);
+  const standing = { troubles, share: options.standing === '' ? 0.5 : 1 };
+  const kinds = { first: all.filter(({ name }) => name.includes(only)), second: all, standing };
   if (kinds.first.length === 0)
     throw new Error(`--only ${only} matches none of: ${all.map(({ name }) => name).join(', ')}`);
   console.log(`${machineLine()}\nseed ${seed}`);
   const disk = sharedDisk(backupTarget);
   const cluster = await layCluster({
     name: `soak-faults-${process.pid}`,
-    yaml: withBackups(yamlOf(options)),
+    yaml: withBackups(yamlOf(options)).replace('expected: 3', `expected: ${options.hosts}`),
+    size: Number(options.hosts),
     server: options.server,
   });
   const [chance, rounds] = [chanceOf(seed), [] as Round[]];

@@ -44,9 +44,12 @@ interface Next {
   readonly due?: number;
 }
 
-const nextOf = ({ urgent, converged, plan }: Snapshot): Next => {
+/** The pause after a cycle during which a wait has ended, ms. */
+const overdueMs = 250;
+
+const nextOf = ({ urgent, converged, plan, facts }: Snapshot): Next => {
   const dues = plan.stages.flatMap(({ stop }) =>
-    stop?.kind === 'wait' && stop.due !== undefined ? [stop.due] : [],
+    stop?.kind === 'wait' && stop.due !== undefined && stop.due > facts.at.mono ? [stop.due] : [],
   );
   const due = dues.length === 0 ? {} : { due: Math.min(...dues) };
   if (urgent) return { pace: 'urgent', ...due };
@@ -73,7 +76,7 @@ export class Loop {
       };
       const untilDue = due - clock.now().mono;
       const pause = jittered(pauses[pace], random());
-      await this.#waitForNextCycle(untilDue > 0 ? Math.min(untilDue, pause) : pause, signal);
+      await this.#waitForNextCycle(Math.min(untilDue > 0 ? untilDue : overdueMs, pause), signal);
     }
   }
 

@@ -9,8 +9,8 @@ import { unitOf } from '../../../lab/cluster/server.ts';
 import { patiently, underLoad } from '../../support/postgresql/cluster.ts';
 
 const acknowledgers = {
-  mariadb: "SELECT variable_value AS n FROM information_schema.global_status WHERE variable_name = 'rpl_semi_sync_master_clients'",
-  postgresql: 'SELECT count(*) AS n FROM pg_stat_replication WHERE sync_priority > 0',
+  mariadb: "SELECT variable_value  FROM information_schema.global_status WHERE variable_name = 'rpl_semi_sync_master_clients'",
+  postgresql: 'SELECT count(*)  FROM pg_stat_replication WHERE sync_priority > 0',
 };
 
 describe.each([
@@ -18,7 +18,7 @@ describe.each([
   ['postgresql', postgresqlYaml],
 ] as const)('%s', { timeout: 600_000 }, (server, yaml) => {
   let cluster: Cluster;
-  const countOn = async (primary: Host) => Number((await sql(primary, acknowledgers[server]))[0]?.['n']);
+  const countOn = async (primary: Host) => Number(await sql(primary, acknowledgers[server]));
 
   beforeAll(async () => {
     cluster = await layCluster({ name: 'in-sync', server, yaml });
@@ -49,7 +49,7 @@ describe.each([
       await cluster.bed.heal();
       const isTrying = async () =>
         server === 'mariadb'
-          ? /Access denied|locked/.test(String((await sql(away, 'SHOW SLAVE STATUS'))[0]?.['Last_IO_Error']))
+          ? /Access denied|locked/.test(await sql(away, 'SHOW SLAVE STATUS'))
           : (await sql(primary, 'SELECT pid FROM pg_stat_replication WHERE flush_lsn IS NOT NULL AND sync_priority = 0')).length > 0;
       await expect.poll(isTrying, patiently).toBe(true);
       expect(await countOn(primary)).toBe(1);

@@ -25,7 +25,6 @@ it.each(['mariadb', 'postgresql'] as const)(
       [primary.name],
       others.map(({ name }) => name),
     );
-    console.log(await primary.run(['sh', '-c', `cat /proc/1/cgroup /proc/${pid}/cgroup; ls -l /run/systemd/units; cat /run/hostkeel/lease; systemctl show hostkeel -p CapabilityBoundingSet`]));
     const lives = async () => (await primary.exec(['test', '-d', `/proc/${pid}`])).code === 0;
     await expect.poll(lives, { timeout: 30_000, interval: 500 }).toBe(false);
     await expect.poll(() => primary.journal('hostkeel.service'), { timeout: 30_000 }).toMatch(/by kill|killed/);

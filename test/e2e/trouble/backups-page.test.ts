@@ -35,7 +35,7 @@ it('every command of the page works, and a client gets its rows back', async () 
   const { hosts } = cluster;
   await sql(
     await primaryHostOf(hosts),
-    'CREATE DATABASE shop; USE shop; CREATE TABLE orders (id INT PRIMARY KEY) SELECT seq AS id FROM seq_1_to_9',
+    'CREATE DATABASE shop; USE shop; CREATE TABLE items (id INT); CREATE TABLE orders (id INT PRIMARY KEY) SELECT seq AS id FROM seq_1_to_9',
   );
   let [moment, primary] = ['', await primaryHostOf(hosts)];
   const seen: string[] = [];
@@ -63,6 +63,6 @@ it('every command of the page works, and a client gets its rows back', async () 
     primary = await primaryHostOf(hosts);
     seen.push(await sql(primary, `SELECT COUNT(*), (${tables}) FROM shop.orders`));
   }
-  // Rows and tables: the table beside the emptied one, then in its place, then the rewind.
-  expect(seen).toEqual(['0\t2', '10\t3', '10\t1']);
+  // Rows and tables: the table beside the emptied one, then in its place, then with another, then the rewind.
+  expect(seen).toEqual(['0\t3', '10\t4', '10\t6', '10\t2']);
 }, 1_200_000);

@@ -98,6 +98,9 @@ const storing = (service: string, facts: BaseFacts, set: InSyncSet): Want =>
     note(stageName(service), `set-${set.number}`, { notes: inSyncNote(service).write(inIncarnation(facts, set)) }, setText(set)),
   );
 
+/** A replica's progress wakes nobody, so the primary looks again after this time, ms. */
+const againMs = 2_000;
+
 const primaryWants = (facts: BaseFacts, primary: Primary): readonly Want[] => {
   const decision = inSyncDecision(facts, primary);
   if (decision === undefined) return [];
@@ -108,7 +111,7 @@ const primaryWants = (facts: BaseFacts, primary: Primary): readonly Want[] => {
   return [
     ...(isNoted(facts.state, notes) ? [] : [evenPaused(note(stageName(service), 'unfit', { notes }, "a replica's state has changed"))]),
     ...(next === undefined ? [] : [storing(service, facts, next)]),
-    ...(pending.length === 0 ? [] : [{ ...changing, idle: true as const, ...(due !== undefined && { due }) }]),
+    ...(pending.length === 0 ? [] : [{ ...changing, idle: true as const, due: due ?? facts.at.mono + againMs }]),
   ];
 };
 
