@@ -24,6 +24,7 @@ import { patroni } from './parts/patroni.ts';
 import { planning } from './parts/plan.ts';
 import { pulsar } from './parts/pulsar.ts';
 import { pulsarStart } from './parts/pulsar-start.ts';
+import { relayLog } from './parts/relay-log.ts';
 import { router } from './parts/router.ts';
 import { start } from './parts/start.ts';
 import { status } from './parts/status.ts';
@@ -53,6 +54,7 @@ const parts: readonly Part[] = [
   pulsarStart,
   ...streaming,
   commits,
+  relayLog,
   tls,
   gaps,
   patroni,

@@ -26,17 +26,38 @@ interface Run extends Rate {
 const counter = async (host: Host, name: string): Promise<number> =>
   Number((await sql(host, `SHOW GLOBAL STATUS LIKE 'Rpl_semi_sync_master_${name}'`)).split('\t')[1]);
 
-/** The server's own count has to show that the commits waited, or did not. */
-const burst = async ({ bed, hosts }: Cluster, mode: Mode, clients: number): Promise<Run> => {
-  const primary = await primaryHostOf(hosts);
+export const createTable = ({ hosts }: Cluster) =>
+  write(
+    hosts,
+    'CREATE DATABASE IF NOT EXISTS bench',
+    'CREATE TABLE IF NOT EXISTS bench.commits (n BIGINT AUTO_INCREMENT PRIMARY KEY, v CHAR(100))',
+    `CREATE USER IF NOT EXISTS '${account.user}'@'%' IDENTIFIED BY '${account.password}'`,
+    `GRANT INSERT ON bench.* TO '${account.user}'@'%'`,
+  );
+
+export const emptyTable = async ({ hosts }: Cluster): Promise<void> => {
   await write(hosts, 'TRUNCATE bench.commits');
   await untilStreamed(hosts, `before ${Date.now()}`);
-  const before = await counter(primary, 'yes_tx');
-  const plan: Burst = { login: { host: primary.address, ...account }, clients, ms: burstMs };
+};
+
+export const rateOf = async ({ bed, hosts }: Cluster, clients: number): Promise<Rate> => {
+  const plan: Burst = {
+    login: { host: (await primaryHostOf(hosts)).address, ...account },
+    clients,
+    ms: burstMs,
+  };
   const argv = [process.execPath, join(import.meta.dirname, '../commits-process.ts'), JSON.stringify(plan)];
   const { code, stdout, stderr } = await bed.execInNamespace(argv);
-  if (code !== 0) throw new Error(`${mode}: the clients ended with ${code}: ${stderr}`);
-  const rate = JSON.parse(stdout) as Rate;
+  if (code !== 0) throw new Error(`the clients ended with ${code}: ${stderr}`);
+  return JSON.parse(stdout) as Rate;
+};
+
+/** The server's own count has to show that the commits waited, or did not. */
+const burst = async (cluster: Cluster, mode: Mode, clients: number): Promise<Run> => {
+  const primary = await primaryHostOf(cluster.hosts);
+  await emptyTable(cluster);
+  const before = await counter(primary, 'yes_tx');
+  const rate = await rateOf(cluster, clients);
   const waited = (await counter(primary, 'yes_tx')) - before;
   if (mode === 'async' ? waited > 0 : waited < rate.commits)
     throw new Error(`${mode}: ${waited} of ${rate.commits} commits waited for a replica`);
@@ -115,13 +136,7 @@ export const commits: Part = {
     "server's semi-sync switched on, with `AFTER_SYNC` and otherwise its defaults. Hosts and clients share one machine's " +
     'processors and disk, with no network between them: between zones, add their round trip to each commit that waits.',
   grouped: async (cluster) => {
-    await write(
-      cluster.hosts,
-      'CREATE DATABASE IF NOT EXISTS bench',
-      'CREATE TABLE IF NOT EXISTS bench.commits (n BIGINT AUTO_INCREMENT PRIMARY KEY, v CHAR(100))',
-      `CREATE USER IF NOT EXISTS '${account.user}'@'%' IDENTIFIED BY '${account.password}'`,
-      `GRANT INSERT ON bench.* TO '${account.user}'@'%'`,
-    );
+    await createTable(cluster);
     const runs: Run[] = [];
     for (let i = 1; i <= rounds; i += 1)
       runs.push(...(await step(`commits, round ${i} of ${rounds}`, () => round(cluster))));

@@ -3,13 +3,13 @@
  * For status, checks and the drill: no role rests on it. Pure.
  */
 
-import { mutedIn } from '../in-sync/set.ts';
-import { outsideSet } from '../in-sync/set.ts';
 import { activationOf } from '../../cluster/record/epochs.ts';
 import { newestVoters } from '../../cluster/voters/listed.ts';
 import type { PeerStatus } from '../../model/peer.ts';
 import { staleAfterMs } from '../../model/report.ts';
 import type { ClaimEntry, RoleRecord, Voter } from '../../model/roles.ts';
+import { unfitText } from '../in-sync/fitness.ts';
+import { mutedIn, outsideSet } from '../in-sync/set.ts';
 import { witnessesOf } from '../lossless/witnesses.ts';
 import { serverReport } from '../role/server-report.ts';
 import { successorLagSeconds } from '../role/voters.ts';
@@ -94,7 +94,10 @@ const acknowledgerOf = (reports: Reports, voter: Voter): Acknowledger => {
   if (reported.passive !== undefined) return say(false, reported.passive);
   if (mutedIn(reported.inSync?.set, reports.top.epoch).includes(voter.instance)) {
     const { unfit } = reported.inSync ?? {};
-    const because = unfit === undefined ? 'it is about to return to the in-sync set' : `it has left the in-sync set: ${unfit}`;
+    const because =
+      unfit === undefined
+        ? 'it is about to return to the in-sync set'
+        : `it has left the in-sync set, because ${unfitText(unfit)}`;
     // The primary takes a witness back at once if it needs one.
     return say(false, because, receives && report.witness !== undefined);
   }
@@ -132,7 +135,7 @@ export const acknowledgersOf = (reports: Reports): Acknowledgers => {
 };
 
 /** The voters that a successor would not wait for, by what the agents have stored that would be left. */
-export const outOf = (reports: Reports): readonly Voter[] => {
+const outOf = (reports: Reports): readonly Voter[] => {
   const { record, top, service } = reports;
   const left = new Map(
     votersOf(reports)
@@ -142,6 +145,21 @@ export const outOf = (reports: Reports): readonly Voter[] => {
   const out = outsideSet(top, newestVoters(record), (instance) => left.get(instance) ?? {});
   return votersOf(reports).filter(({ instance }) => out.includes(instance));
 };
+
+/** The replicas that could not acknowledge a successor's commits. One that is only stopped or behind is set up anew for it. */
+export const unableReplicas = (reports: Reports): readonly Acknowledger[] =>
+  acknowledgersOf(reports).replicas.filter(({ voter, acknowledges, soon }) => {
+    const reported = publishedOf(reports, voter.instance);
+    const isStuck =
+      reportOf(reports, voter) === undefined ||
+      lacksData(reported) ||
+      statusOf(reports, voter)?.paused === true;
+    return (
+      reported.passive !== undefined ||
+      reported.inSync?.unfit === 'full' ||
+      (isStuck && acknowledges !== true && !soon)
+    );
+  });
 
 export interface WitnessCount {
   readonly witnesses: number;

@@ -1,11 +1,18 @@
 /** What a lossless epoch adds to a drill: a successor needs witnesses, and a primary needs replicas that acknowledge. Pure. */
+
 import { nameOfVoter } from '../../cluster/members/digest.ts';
 import type { Block } from '../../model/drill.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { Voter } from '../../model/roles.ts';
 import { serverReport } from '../role/server-report.ts';
 import { publishedOf, type SwitchoverSnapshot } from '../switchover/snapshot.ts';
-import { type Acknowledger, acknowledgersOf, countWitnesses, type Reports } from './acknowledgers.ts';
+import {
+  type Acknowledger,
+  acknowledgersOf,
+  countWitnesses,
+  type Reports,
+  unableReplicas,
+} from './acknowledgers.ts';
 
 const reportsOf = ({ facts, top, service, statuses }: SwitchoverSnapshot): Reports | undefined => {
   const record = lastKnown(facts.roles)?.value;
@@ -48,12 +55,21 @@ const unapplied = (reports: Reports): Pick<Unproved, 'doubt'> => {
 /** Finds that a successor would be left with too few replicas that could acknowledge its commits. */
 const wouldStall = (reports: Reports): readonly Block[] => {
   const { replicas } = acknowledgersOf(reports);
-  const isPassive = ({ voter }: Acknowledger): boolean => publishedOf(reports, voter.instance).passive !== undefined;
-  const idle = replicas.filter((one) => isPassive(one) || (one.acknowledges !== true && !one.soon));
+  const isPassive = ({ voter }: Acknowledger): boolean =>
+    publishedOf(reports, voter.instance).passive !== undefined;
+  const idle = unableReplicas(reports);
   if (idle.length === 0 || replicas.length - idle.length > (reports.top.lossless?.acks ?? 1)) return [];
   const because = `a successor's commits would wait, because too few replicas would acknowledge them (${reasonsOf(idle)})`;
   const remedy = idle.every(isPassive) ? 'agent upgrade --finish # or --rollback' : explainOn(idle);
-  return [{ because, remedy, part: 'servers', instances: instancesOf(idle), ...(!idle.every(isPassive) && { witnesses: true }) }];
+  return [
+    {
+      because,
+      remedy,
+      part: 'servers',
+      instances: instancesOf(idle),
+      ...(!idle.every(isPassive) && { witnesses: true }),
+    },
+  ];
 };
 
 /** Whether a successor could be proved to have every acknowledged commit (the successor rule in docs/internals/protocol.md). */

@@ -17,10 +17,28 @@ export interface ReplicaState {
 }
 
 /** Undefined if it should. A change of the text wakes the other agents, so it holds no figure. */
-export const whyUnfit = ({ isMuted, passive, streams, lagSeconds, freeBytes }: ReplicaState): string | undefined => {
-  if (passive !== undefined) return passive;
-  if (freeBytes !== undefined && freeBytes < leastFreeBytes) return 'its disk is full';
-  if (!streams) return 'it receives nothing from the primary';
-  if (lagSeconds === undefined) return 'it does not apply what it receives';
-  return lagSeconds > (isMuted ? successorLagSeconds : inSyncLagSeconds) ? 'it is far behind' : undefined;
+const reasons = {
+  passive: 'it is passive',
+  full: 'its disk is full',
+  disconnected: 'it receives nothing from the primary',
+  halted: 'it does not apply what it receives',
+  behind: 'it is far behind',
 };
+
+/** Undefined if it should. */
+export const whyUnfit = ({
+  isMuted,
+  passive,
+  streams,
+  lagSeconds,
+  freeBytes,
+}: ReplicaState): keyof typeof reasons | undefined => {
+  if (passive !== undefined) return 'passive';
+  if (freeBytes !== undefined && freeBytes < leastFreeBytes) return 'full';
+  if (!streams) return 'disconnected';
+  if (lagSeconds === undefined) return 'halted';
+  return lagSeconds > (isMuted ? successorLagSeconds : inSyncLagSeconds) ? 'behind' : undefined;
+};
+
+/** A newer agent may have other reasons. */
+export const unfitText = (unfit: string): string => new Map(Object.entries(reasons)).get(unfit) ?? unfit;

@@ -12,7 +12,9 @@ export const inSyncFields = {
   number: field.number('rises with each change within the epoch'),
   voters: field.number('the number of the list of voters then'),
   muted: instances('the voters that may not acknowledge'),
-  unconfirmed: instances('those of them whose agents have not confirmed that, so that the primary keeps them out'),
+  unconfirmed: instances(
+    'those of them whose agents have not confirmed that, so that the primary keeps them out',
+  ),
   leaving: instances('those of them that can no longer acknowledge, and whose commits are all in `needs`'),
   needs: field.text("the primary's position by then; empty without `leaving`"),
   out: instances('those of them whose commits are on other replicas, so that no successor needs them'),
@@ -23,8 +25,16 @@ export type InSyncSet = Readonly<z.output<typeof setShape>>;
 
 export const inSyncShape = z.object({
   set: setShape.exactOptional().describe('the newest that is on its disk'),
-  mute: z.boolean().exactOptional().describe('with that set on disk, its server was seen unable to acknowledge'),
-  unfit: z.string().exactOptional().describe('for people: why its server should not acknowledge'),
+  mute: z
+    .boolean()
+    .exactOptional()
+    .describe('with that set on disk, its server was seen unable to acknowledge'),
+  unfit: z
+    .string()
+    .exactOptional()
+    .describe(
+      'why its server should not acknowledge: `passive`, `full`, `disconnected`, `halted` or `behind`',
+    ),
 });
 export type InSyncReport = Readonly<z.output<typeof inSyncShape>>;
 

@@ -67,7 +67,7 @@ export const readBasicState = async (
 export const readServerState = async (
   ports: Pick<ServicePorts, 'sql'>,
   dialect: Dialect,
-  { socket, ...run }: Omit<Run, 'source'> & { readonly socket: string },
+  { socket, ...run }: Omit<Run, 'source' | 'isDamaged'> & { readonly socket: string },
   ctx: CallContext,
 ): Promise<ServerState> => {
   const { tables, ...server } = await readBasicState(ports, dialect, socket, ctx);
@@ -84,7 +84,11 @@ export const readServerState = async (
   const logins = tables.has('login') ? { logins: rowsOf('login').map(loginOf) } : {};
   const ours = new Set(ownUsers({ accounts, ...logins }).map((username) => `'${username}'@'%'`));
   const source = server.replication?.host ?? '';
-  const semiSync = readSemiSync(dialect.name, answers.slice(own.length), { ...run, source });
+  const semiSync = readSemiSync(dialect.name, answers.slice(own.length), {
+    ...run,
+    source,
+    isDamaged: server.replication?.relayDamaged === true,
+  });
   return {
     ...server,
     bypass: server.bypass.filter((grantee) => !ours.has(grantee)),

@@ -233,9 +233,7 @@ export const evaluateReplicated = (
   return {
     ...whole,
     zoneRisks:
-      holder && placed.length === voting.length
-        ? voterRisks(placed, holder, top?.lossless !== undefined)
-        : undefined,
+      holder && placed.length === voting.length ? voterRisks(placed, holder, top?.lossless?.acks) : undefined,
     sentence: `${whole.sentence}${catchingUp}`,
     ...(top && { epoch: top.epoch }),
     standby: standbyOf(

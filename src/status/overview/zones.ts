@@ -18,19 +18,19 @@ export const crowded = (hosts: readonly Host[], needed: number, what: string): r
       remedy: `${hosts.length <= needed ? `add ${what}, and ` : ''}spread the hosts over three zones, one host at a time: see Zones in ${docPage('status')}`,
     }));
 
-/** In a lossless epoch a successor needs a report from every other voter, so none may be lost with the primary. */
+/** Where a commit waits for `acks` replicas, fewer than that may be lost with the primary. Undefined: commits do not wait. */
 export const voterRisks = (
   voters: readonly Host[],
   primary: Host,
-  isLossless: boolean,
+  acks: number | undefined,
 ): readonly ZoneRisk[] | undefined => {
   if (voters.length < 2 || !arePlaced(voters)) return undefined;
   const besides = (host: Host) =>
     voters.filter((other) => other !== host && other.member.zone === host.member.zone);
   const quorum = crowded(voters, quorumOf(voters.length), 'voters');
-  if (quorum.length > 0 || !isLossless || besides(primary).length === 0) return quorum;
+  if (quorum.length > 0 || acks === undefined || besides(primary).length < acks) return quorum;
   const { zone = '' } = primary.member;
-  const alone = voters.find((host) => besides(host).length === 0);
+  const alone = voters.find((host) => besides(host).length < acks);
   const names = besides(primary).map(({ name }) => name);
   return [
     {

@@ -65,7 +65,11 @@ const threads = {
  * were read. A start would undo its stop, and without the applier MariaDB would drop the relay log. `evenAlone`: no commit
  * rests on that.
  */
-export const reconnect = (dialect: DialectName, meanwhile: readonly Text[], evenAlone = false): readonly Text[] => {
+export const reconnect = (
+  dialect: DialectName,
+  meanwhile: readonly Text[],
+  evenAlone = false,
+): readonly Text[] => {
   const { receives } = threads[dialect];
   const applies = evenAlone ? 'TRUE' : threads[dialect].applies;
   const { thread } = words[dialect];
@@ -83,7 +87,9 @@ export const reconnect = (dialect: DialectName, meanwhile: readonly Text[], even
 const dropping = ['com_start_slave', 'com_start_all_slaves', 'com_change_master', 'com_reset'];
 
 export const semiSyncQueries: readonly Text[] = [
-  ["SHOW GLOBAL VARIABLES WHERE variable_name LIKE 'rpl_semi_sync%' OR variable_name = 'relay_log_recovery'"],
+  [
+    "SHOW GLOBAL VARIABLES WHERE variable_name LIKE 'rpl_semi_sync%' OR variable_name IN ('relay_log_recovery', 'sync_relay_log')",
+  ],
   [
     "SHOW GLOBAL STATUS WHERE variable_name LIKE 'rpl_semi_sync%'",
     ` OR variable_name IN (${[...dropping, 'threads_connected'].map((name) => `'${name}'`).join(', ')})`,
@@ -105,15 +111,23 @@ export interface Run {
   readonly boot: string;
   /** The host that the server replicates from. */
   readonly source: string;
+  /** The server reports that it cannot read its relay log. */
+  readonly isDamaged: boolean;
 }
 
 /**
  * MariaDB drops its relay log at a restart, and when replication starts with both threads stopped. MySQL keeps it through
- * both, unless it is told to recover it. Neither syncs it, so it is not trusted after a reboot.
+ * both, unless it is told to recover it. It is trusted after a reboot only if each event is synced before its
+ * acknowledgement.
  */
 const marksOf = (dialect: DialectName, value: (name: string) => string, applier: string, run: Run) => {
-  if (dialect === 'mysql')
-    return [`${value('relay_log_recovery') === 'OFF' ? run.boot : run.start} from ${run.source}`];
+  if (dialect === 'mysql') {
+    const isKept = value('relay_log_recovery') === 'OFF';
+    const isSynced = isKept && value('sync_relay_log') === '1' && !run.isDamaged;
+    return [isKept ? run.boot : run.start, ...(isSynced ? ['synced'] : [])].map(
+      (mark) => `${mark} from ${run.source}`,
+    );
+  }
   const commands = `${run.start} commands ${dropping.map(value).join(' ')}`;
   return applier === '' ? [commands] : [commands, `${run.start} applier ${applier}`];
 };

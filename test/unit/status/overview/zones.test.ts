@@ -36,11 +36,11 @@ it('a good placement is not enough while a voter is down, and unknown zones are 
   expect(overviewIn(placedIn('ab')).zones).toBeUndefined();
 });
 
-it('a lossless primary needs a zone of its own', () => {
+it('a lossless primary needs a zone of its own, unless its commits wait for two replicas', () => {
   const voters = hostsIn('aabbc');
-  const risks = (primary: number, lossless: boolean) => voterRisks(voters, voters[primary] as Host, lossless);
-  expect(risks(0, true)).toMatchObject([{ zone: 'a', remedy: 'agent switchover --to 10.0.0.5 --yes' }]);
-  expect([risks(4, true), risks(0, false)]).toEqual([[], []]);
+  const risks = (primary: number, acks?: number) => voterRisks(voters, voters[primary] as Host, acks);
+  expect(risks(0, 1)).toMatchObject([{ zone: 'a', remedy: 'agent switchover --to 10.0.0.5 --yes' }]);
+  expect([risks(4, 1), risks(0), risks(0, 2)]).toEqual([[], [], []]);
 });
 
 it.each([
