@@ -16,18 +16,20 @@ const orNothing = <T>(read: () => T): T | undefined => {
 export const isStartRunning = (unit: string, invocation: string, root = ''): boolean =>
   orNothing(() => readlinkSync(`${root}/run/systemd/units/invocation:${unit}`)) === invocation;
 
-/** In the hierarchy by which systemd tracks processes: its own on cgroup v1, or else the unified one. */
-const cgroupOf = (pid: string, root: string): string | undefined => {
+/** By hierarchy. */
+const cgroupsOf = (pid: string, root: string): ReadonlyMap<string, string> => {
   const text = orNothing(() => readFileSync(`${root}/proc/${pid}/cgroup`, 'utf8')) ?? '';
-  return (/^\d+:name=systemd:(.*)$/m.exec(text) ?? /^0::(.*)$/m.exec(text))?.[1];
+  return new Map([...text.matchAll(/^(\d+:[^:\n]*):(.*)$/gm)].map(([, hierarchy = '', path = '']) => [hierarchy, path]));
 };
 
 /** Only slices may lie above the unit: a container on this host can have a unit of the same name. */
 export const processesOf = (unit: string, root = ''): readonly number[] => {
-  const top = cgroupOf('1', root)?.replace(/\/(init\.scope)?$/, '');
-  if (top === undefined) return [];
+  // systemd puts itself into init.scope in the hierarchy by which it tracks processes. Another may be mounted, and unused.
+  const [hierarchy, scope] = [...cgroupsOf('1', root)].find(([name, path]) => /^0:$|:name=systemd$/.test(name) && path.endsWith('/init.scope')) ?? [];
+  if (hierarchy === undefined || scope === undefined) return [];
+  const top = scope.replace(/\/init\.scope$/, '');
   const isOfUnit = (pid: string): boolean => {
-    const path = cgroupOf(pid, root);
+    const path = cgroupsOf(pid, root).get(hierarchy);
     const below = path?.startsWith(`${top}/`) ? path.slice(top.length + 1).split('/') : [];
     return below.find((name) => !name.endsWith('.slice')) === unit;
   };

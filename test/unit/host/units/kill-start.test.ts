@@ -30,6 +30,7 @@ const sleeper = (): ChildProcess & { readonly pid: number } => {
 it.each([
   ['v2', (path: string) => `0::${path}`],
   ['v1', (path: string) => `3:cpu:/\n1:name=systemd:${path}\n0::/`],
+  ['v2 beside an unused v1', (path: string) => `9:name=systemd:/\n1:cpu:/\n0::${path}`],
   ['v2 in a container', (path: string) => `0::/machine.slice/host.scope${path}`],
 ])("finds a unit's processes on cgroup %s, and none of a container's unit of that name", (_, line) => {
   const root = hostWith({
