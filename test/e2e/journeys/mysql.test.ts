@@ -1,7 +1,9 @@
 /** The short life of a MySQL cluster whose agents fail over without Orchestrator, under one ledger. */
 import { expect } from 'vitest';
 import { agentYaml, hurried, withoutOrchestrator } from '../../../lab/cluster/cluster.ts';
+import { untilOutOfSync } from '../../../lab/cluster/in-sync.ts';
 import { sql, untilAnswered } from '../../../lab/cluster/look.ts';
+import { primaryHostOf } from '../../../lab/cluster/standing.ts';
 import { backupTarget, beginJourney, endJourney, form, life, roles } from '../../support/journey/database.ts';
 import { operate } from '../../support/journey/steps.ts';
 
@@ -23,7 +25,7 @@ step('a replica makes a backup, which restores', async () => {
   expect(await operate(one, 'backup verify')).toContain(id);
 });
 
-step('a primary that is cut off from its peers is fenced and replaced, and rejoins', async () => {
+step('a primary that is cut off from its peers is fenced, replaced and locked out, and rejoins', async () => {
   const [old, ...replicas] = await roles();
   const { bed } = life.cluster;
   await bed.partition(
@@ -31,8 +33,13 @@ step('a primary that is cut off from its peers is fenced and replaced, and rejoi
     replicas.map(({ name }) => name),
   );
   await life.load.untilAcknowledged(Date.now(), replicas);
+  await untilOutOfSync(replicas, old);
+  const locks = `SELECT count(*) FROM mysql.user WHERE host = '${old.address}' AND account_locked = 'Y'`;
+  const successor = await primaryHostOf(replicas);
+  expect(await sql(successor, locks)).toBe('1');
   await bed.heal();
-  expect((await roles())[0]).not.toBe(old);
+  expect((await roles())[0]).toBe(successor);
+  expect(await Promise.all(life.hosts.map((host) => sql(host, locks)))).toEqual(['0', '0', '0']);
 });
 
 endJourney();

@@ -3,6 +3,7 @@ import { expect } from 'vitest';
 import type { Host } from '../../../lab/bed/index.ts';
 import { hurried, idOf, postgresqlYaml } from '../../../lab/cluster/cluster.ts';
 import { updatablePostgresqlImage } from '../../../lab/cluster/images.ts';
+import { untilOutOfSync } from '../../../lab/cluster/in-sync.ts';
 import { agent, sql, untilAnswered } from '../../../lab/cluster/look.ts';
 import { allowOperator } from '../../../lab/cluster/policy.ts';
 import { untilListed } from '../../../lab/cluster/replace.ts';
@@ -183,6 +184,7 @@ step(
     await lost.pullPlug();
     await life.load.untilAcknowledged(Date.now(), replicas);
     const successor = await primaryHostOf(replicas);
+    await untilOutOfSync(replicas, lost);
     await cluster.aws.world.terminate(idOf(lost));
     await cluster.aws.world.attach('orders', idOf(newcomer));
     await newcomer.boot('started');
