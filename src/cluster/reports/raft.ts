@@ -8,6 +8,7 @@ export const raftReport = declareReport('Orchestrator', {
   admitsLaunching: field.flag(
     'a new host can become a voter before its Auto Scaling group has it in service',
   ),
+  vetoesSwitchover: field.flag('its configuration forbids a switchover while the cluster is paused'),
   https: field.boolean('the running process serves its API with TLS'),
   raft: z
     .object({

@@ -42,6 +42,9 @@ export const serverReport = declareReport('A replicated database server', {
   elects: z
     .enum(['first', 'backstop'])
     .describe('whether the agents elect at once, or after Orchestrator; absent if this agent takes no part'),
+  switchesOver: field.flag(
+    'this agent performs switchovers itself, although the cluster has an Orchestrator',
+  ),
   down: field.flag("the server's unit does not run"),
   starts: field.flag('it is down, and has been started again'),
   full: field.flag('the server has no connection left for its agent'),

@@ -70,6 +70,12 @@ export const optionsSchema = z.strictObject({
     .describe(
       `who replaces a lost primary: the service orchestrator if there is one, and the agents when it is late; that service alone; or the agents, without it (${docPage('mysql/failover')})`,
     ),
+  switchover: z
+    .enum(['agents', 'orchestrator'])
+    .optional()
+    .describe(
+      `with failover: orchestrator, who performs agent switchover; absent: the agents in a new cluster, else Orchestrator (${docPage('mysql/failover')})`,
+    ),
   ...declaredOptions,
   tls: tlsOption,
   accounts_require: z
@@ -188,6 +194,16 @@ const failoverProblems = ({ options, config }: ProfileInput<MysqlOptions>): read
   ];
 };
 
+const switchoverProblems = ({ switchover, failover, fencing }: MysqlOptions): readonly string[] => {
+  if (switchover === 'orchestrator' && failover === 'agents')
+    return ['switchover: orchestrator needs that service; remove this option, or failover: agents'];
+  const obstacle =
+    fencing === 'fast' ? 'fencing: fast' : failover === 'orchestrator-only' && `failover: ${failover}`;
+  return switchover === 'agents' && obstacle
+    ? [`switchover: agents needs agents that elect; remove this option, or ${obstacle}`]
+    : [];
+};
+
 /** The first voters are chosen before any host reports its data. */
 const adoptionProblems = ({ adopt }: MysqlOptions, { cluster }: AgentConfig): readonly string[] =>
   adopt && cluster.readReplicas
@@ -199,6 +215,7 @@ const adoptionProblems = ({ adopt }: MysqlOptions, { cluster }: AgentConfig): re
 /** Reports settings that the agent manages itself, and values that the server cannot read or has no memory for. */
 export const problemsOf = ({ service, options, config }: ProfileInput<MysqlOptions>): readonly string[] => [
   ...failoverProblems({ service, options, config }),
+  ...switchoverProblems(options),
   ...adoptionProblems(options, config),
   ...namedTwice(options.actions),
   ...durabilityProblems(options),

@@ -66,13 +66,16 @@ export const orchestratorProfile: Profile<OrchestratorOptions, Observed> = {
   logUnits: () => [paths.unit],
   observe,
   desired,
-  publish: ({ config }, observed, facts) =>
+  publish: ({ config, options }, observed, facts) =>
     isReader(config, facts)
       ? {
           ...publish({ ...observed, raft: unknown('this host is a read replica') }),
           ...serviceReport.write({ spare: true }),
         }
-      : publish(observed),
+      : {
+          ...publish(observed),
+          ...raftReport.write({ vetoesSwitchover: options.hooks.veto.graceful || undefined }),
+        },
   check,
   needs: {
     secretKeys: () => ['orchestrator', 'orchestrator-api', 'replication'],

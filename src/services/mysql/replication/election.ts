@@ -2,6 +2,7 @@
 
 import { highestClaim } from '../../../cluster/record/epochs.ts';
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
+import { originOf } from '../../../failover/lossless/origin.ts';
 import { serverReport } from '../../../failover/role/server-report.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
@@ -37,21 +38,29 @@ const isHeld = ({ service }: Input, facts: Facts, { unit, server }: Observed): b
   );
 };
 
+/** Whether this agent is to perform switchovers beside Orchestrator. That is the default from the fifth generation on. */
+const switchesOver = (input: Input, { roles }: Facts): boolean => {
+  const isDefault = (originOf(lastKnown(roles)?.value)?.defaults ?? 0) >= 5;
+  const { switchover = isDefault ? 'agents' : 'orchestrator' } = input.options;
+  return electsOf(input) === 'backstop' && switchover === 'agents';
+};
+
 export const publishElection = (input: Input, facts: Facts, observed: Observed): Published => {
   const elects = electsOf(input);
   if (elects === undefined) return {};
   const { server, unit } = observed;
+  const part = { elects, switchesOver: switchesOver(input, facts) || undefined };
   if (server.kind === 'unknown') {
     const isDown = unit.kind === 'known' && !['active', 'reloading'].includes(unit.value.active);
     return serverReport.write({
-      elects,
+      ...part,
       down: isDown || undefined,
       full: observed.connectionsFull || undefined,
     });
   }
   const { readOnly, replication } = server.value;
   return serverReport.write({
-    elects,
+    ...part,
     port: input.options.port,
     streams: replication?.io === 'running' || undefined,
     held: (readOnly && isHeld(input, facts, observed)) || undefined,
