@@ -42,7 +42,7 @@ export interface Ballot {
   readonly noPrimarySeen?: true;
 }
 
-/** An operator's order to move the primary, in a cluster without an arbiter. It is valid while its agent publishes it. */
+/** An operator's order that the agents move the primary. It is valid while its agent publishes it. */
 export interface SwitchoverOrder {
   /** Differs for each order. The primary tries once for each. */
   readonly id: string;

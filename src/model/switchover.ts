@@ -22,6 +22,9 @@ export type FindErrant = (writer: Holder, own: string, writers: string) => reado
 /** How long a switchover may stall the writes before it gives up. */
 export const stallSeconds = 2;
 
+/** Beside an arbiter, how long the primary stays read-only for a successor that has not claimed, ms. Undoing takes the rest of 10 s. */
+export const unclaimedMs = 6_000;
+
 /** A request to two agents for what would block a switchover on their servers. It is valid while its agent publishes it. */
 export interface Inquiry {
   readonly id: string;
@@ -43,7 +46,7 @@ export interface SwitchoverPlan {
   readonly epoch: number;
   readonly from: Place;
   readonly to: Place;
-  /** The cluster has no arbiter: the agents carry it out. */
+  /** The agents carry it out, not the arbiter. */
   readonly byAgents?: true;
   /** What will happen, as sentences in order. */
   readonly sentences: readonly string[];
@@ -79,4 +82,6 @@ export interface SwitchoverProgress {
   readonly steps: readonly SwitchoverStep[];
   /** `overtaken`: another host became the primary. Absent while the switchover is in progress. */
   readonly result?: 'done' | 'failed' | 'overtaken';
+  /** The epoch that the old primary has claimed to undo it, because the arbiter did not answer. */
+  readonly reclaimed?: number;
 }

@@ -52,7 +52,7 @@ const endOf = ({ begun, from, to, epoch }: SwitchoverReport): Ending => {
     return { exit: 'failed', text: `another host became the primary${why}; see agent failovers` };
   if (result === 'failed') {
     const now = steps.includes('undone')
-      ? `${from?.instance} remains the primary of epoch ${epoch}`
+      ? `${from?.instance} remains the primary of epoch ${begun?.reclaimed ?? epoch}`
       : `${from?.instance} is not writable again yet; agent explain on that host shows why`;
     const remedy = answer?.kind === 'failed' && answer.remedy !== undefined ? answer.remedy : undefined;
     const rest = remedy === undefined ? '' : `\n  remedy: ${remedy}`;

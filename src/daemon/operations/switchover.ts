@@ -51,7 +51,7 @@ interface SwitchoverFlags {
 interface Begun {
   readonly plan: SwitchoverPlan;
   readonly mono: number;
-  /** Without an arbiter: the order that is published to the other agents. */
+  /** The order that is published to the other agents, if they perform the switchover. */
   readonly order?: SwitchoverOrder;
   readonly answered?: { readonly answer: TakeoverAnswer; readonly mono: number };
   /** The old primary was seen writable again after a failure. */

@@ -34,7 +34,7 @@ export const allTakePart = (input: RoleInput, record: RoleRecord): boolean =>
 
 /** The switchover that is ordered for this epoch, unless the primary or the successor has given it up. */
 export const orderOf = (input: RoleInput, record: RoleRecord, epoch: number): SwitchoverOrder | undefined => {
-  if (input.election?.elects !== 'first') return undefined;
+  if (input.election === undefined) return undefined;
   const peerStatuses = clusterStatuses(input.peers, input.cluster, input.incarnation);
   const declined = [
     input.local.declined,

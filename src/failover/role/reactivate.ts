@@ -13,7 +13,7 @@ import type { RoleInput } from './types.ts';
 const undoneAfterMs = 5_000;
 
 /** Whether a switchover made the server read-only, and the agent that ran it reports that it failed. */
-const isFailedSwitchover = (input: RoleInput, epoch: number): boolean =>
+export const isFailedSwitchover = (input: RoleInput, epoch: number): boolean =>
   input.failedSwitchover === epoch ||
   clusterStatuses(input.peers, input.cluster, input.incarnation).some(
     (status) => status.failedSwitchover === epoch,

@@ -34,7 +34,7 @@ export const answersTo = ({ id, from, to }: Inquiry, facts: Facts, own: PeerStat
   };
 };
 
-/** The objection to a successor's backlog. `--force` helps only with Orchestrator: the agents give up after that time anyway. */
+/** The objection to a successor's backlog. `--force` helps only in a takeover: the agents give up after that time anyway. */
 export const backlogOf = ({ to, byAgents }: SwitchoverPlan): Objection => ({
   because: `${to.instance} needs more than ${stallSeconds} s to apply what it has received, and writes would stall meanwhile`,
   remedy: `try again when it has caught up${byAgents ? '' : `, or accept the stall: ${forced(to.instance)}`}`,

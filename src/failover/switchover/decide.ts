@@ -1,10 +1,12 @@
 /** Decides whether a requested switchover may run, to which replica, and what will happen (docs/failover.md). Pure. */
 
 import { nameOfVoter, quorumOf } from '../../cluster/members/digest.ts';
+import { clusterPause, describeClusterPause } from '../../cluster/pause.ts';
 import { acknowledgedUnder, activationOf, highestClaim } from '../../cluster/record/epochs.ts';
 import { whyUnreadable } from '../../cluster/record/unreadable.ts';
+import { raftReport } from '../../cluster/reports/raft.ts';
 import { newestVoters } from '../../cluster/voters/listed.ts';
-import { lastKnown } from '../../model/reading.ts';
+import { known, lastKnown } from '../../model/reading.ts';
 import type { RoleRecord, Voter } from '../../model/roles.ts';
 import type { Objection, Place, SwitchoverDecision } from '../../model/switchover.ts';
 import { isRunning, successorOf, unsettled } from '../role/evidence.ts';
@@ -15,6 +17,7 @@ import {
   type SwitchoverSnapshot,
   seenAt,
   statusesOf,
+  viewBeside,
   viewOfAgents,
 } from './snapshot.ts';
 import { decideTarget, withErrant } from './target.ts';
@@ -72,16 +75,46 @@ export const switchoverSnapshotOf = (
   };
 };
 
+/** The voters whose agents leave switchovers to Orchestrator: by their option, or because they are of an earlier release. */
+const forTakeover = (input: SwitchoverInput, service: string): readonly Voter[] => {
+  const [record, statuses] = [lastKnown(input.facts.roles)?.value, statusesOf(input)];
+  return ((record && newestVoters(record))?.members ?? []).filter(({ instance }) => {
+    const { server, switchesOver } = serverReport.anyAge(statuses.get(instance), service);
+    return server !== undefined && !switchesOver;
+  });
+};
+
+/** The snapshot for the way that a switchover would take. Beside Orchestrator, the agents perform it if all that answer agree. */
+export const plannedSnapshotOf: typeof switchoverSnapshotOf = (input) => {
+  const [{ facts, own }, service = ''] = [input, serviceOf(input.own)];
+  if (!serverReport.anyAge(own, service).switchesOver || forTakeover(input, service).length > 0)
+    return switchoverSnapshotOf(input);
+  const view = viewBeside(viewOfAgents(facts, statusesOf(input), service), facts.arbiter);
+  const snapshot = switchoverSnapshotOf({ ...input, facts: { ...facts, arbiter: known(view, facts.at) } });
+  return 'kind' in snapshot ? snapshot : { ...snapshot, facts, byAgents: true };
+};
+
+/** The veto of Orchestrator's hook before a takeover holds for the agents too. */
+const vetoed = ({ byAgents, facts, statuses }: SwitchoverSnapshot): readonly Objection[] => {
+  const pause = clusterPause(facts.roles, facts.at);
+  const vetoes = [...statuses.values()].some(({ services }) =>
+    raftReport.ofEach(services).some(({ vetoesSwitchover }) => vetoesSwitchover),
+  );
+  if (!byAgents || pause === undefined || !vetoes) return [];
+  const because = `hooks.veto.graceful forbids it while the cluster is ${describeClusterPause(pause)}`;
+  return [{ because, remedy: 'agent resume --cluster' }];
+};
+
 /** Objects if a failover or another switchover is already in progress. */
 export const moving = (
   record: RoleRecord,
   { top, view, statuses }: SwitchoverSnapshot,
 ): readonly Objection[] => {
-  const known = Math.max(...[...statuses.values()].map((status) => status.acknowledged));
-  if (activationOf(record, top.epoch) === undefined || known > top.epoch)
+  const newest = Math.max(...[...statuses.values()].map((status) => status.acknowledged));
+  if (activationOf(record, top.epoch) === undefined || newest > top.epoch)
     return [
       {
-        because: `epoch ${Math.max(known, top.epoch)} is not active yet: a switchover or failover is already in progress`,
+        because: `epoch ${Math.max(newest, top.epoch)} is not active yet: a switchover or failover is already in progress`,
         remedy: 'wait until it is active: agent failovers',
       },
     ];
@@ -202,6 +235,14 @@ const byTheAgents = (snapshot: SwitchoverSnapshot, target: Voter, claim: string)
   ];
 };
 
+/** What an older cluster could have. */
+const withoutTakeover = (snapshot: SwitchoverSnapshot): readonly string[] =>
+  !snapshot.byAgents && publishedOf(snapshot, snapshot.writer.instance).elects === 'backstop'
+    ? [
+        'a hung Orchestrator can stop the writes for minutes; switchover: agents in the options of mysql, on every host, limits that to 10 s',
+      ]
+    : [];
+
 const sentencesOf = (snapshot: SwitchoverSnapshot, target: Voter): readonly string[] => {
   const { top, list, writer } = snapshot;
   const to = nameOfVoter(target);
@@ -215,6 +256,7 @@ const sentencesOf = (snapshot: SwitchoverSnapshot, target: Voter): readonly stri
       const errant = withErrant(snapshot, voter);
       return errant === undefined ? [] : [`${errant.because}; it may be unable to replicate from ${to}`];
     }),
+    ...withoutTakeover(snapshot),
   ];
 };
 
@@ -224,11 +266,13 @@ export const placeOf = (snapshot: SwitchoverSnapshot, voter: Voter): Place => ({
 });
 
 export const decideSwitchover = (input: SwitchoverInput): SwitchoverDecision => {
-  const snapshot = switchoverSnapshotOf(input);
+  const snapshot = plannedSnapshotOf(input);
   if ('kind' in snapshot) return snapshot;
   const record = lastKnown(input.facts.roles)?.value;
   const against =
-    record === undefined ? [] : [...moving(record, snapshot), ...aboutPrimary(snapshot), ...quorum(snapshot)];
+    record === undefined
+      ? []
+      : [...vetoed(snapshot), ...moving(record, snapshot), ...aboutPrimary(snapshot), ...quorum(snapshot)];
   const to = decideTarget(snapshot);
   const reasons = 'instance' in to ? against : [...against, ...to.reasons];
   if (!('instance' in to) || reasons.length > 0) return { kind: 'refuse', reasons };

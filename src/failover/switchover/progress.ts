@@ -12,6 +12,7 @@ import {
   type SwitchoverStep,
   switchoverSteps,
   type TakeoverAnswer,
+  unclaimedMs,
 } from '../../model/switchover.ts';
 import { successorOf, unsettled } from '../role/evidence.ts';
 import { serverReport, serviceOf } from '../role/server-report.ts';
@@ -20,7 +21,7 @@ import { publishedOf, statusesOf } from './snapshot.ts';
 /** A reading shows the old primary writable again only if taken this long after the failure, ms. Earlier ones may predate it. */
 const settledMs = 5_000;
 
-/** The same without an arbiter, where the primary learns at once that the order is withdrawn; ms. */
+/** The same in a switchover by the agents, where the primary learns at once that the order is withdrawn; ms. */
 const withdrawnMs = 1_000;
 
 const isWritableAt = (facts: Facts, address: string): boolean =>
@@ -38,7 +39,9 @@ export const progressOf = (
   const top = record === undefined ? undefined : highestClaim(record);
   const snapshot = { statuses: statusesOf({ facts, own }), service: serviceOf(own) ?? '' };
   const [old, next] = [publishedOf(snapshot, from.instance), publishedOf(snapshot, to.instance)];
-  const moved = top !== undefined && top.epoch > epoch;
+  const isLater = top !== undefined && top.epoch > epoch;
+  const isReclaimed = isLater && byAgents === true && top.holder.instance === from.instance;
+  const moved = isLater && !isReclaimed;
   const claimed = moved && top.holder.instance === to.instance;
   const opened =
     claimed &&
@@ -58,13 +61,13 @@ export const progressOf = (
   const steps = switchoverSteps.filter((name) => seen[name]);
   if (moved && !claimed) return { steps, result: 'overtaken' };
   if (opened) return { steps, result: 'done' };
-  return failed ? { steps, result: 'failed' } : { steps };
+  return failed ? { steps, result: 'failed', ...(isReclaimed && { reclaimed: top.epoch }) } : { steps };
 };
 
 /** An order that has led to no claim is withdrawn after this long, ms. */
 const orderMs = 20_000;
 
-/** The result of a switchover without Orchestrator; undefined while it is in progress. `sinceMs`: the time since it was requested. */
+/** The result of a switchover by the agents; undefined while it is in progress. `sinceMs`: the time since it was requested. */
 export const answerTo = (
   { id }: SwitchoverOrder,
   { epoch, from, to }: SwitchoverPlan,
@@ -73,9 +76,12 @@ export const answerTo = (
   own: PeerStatus,
 ): TakeoverAnswer | undefined => {
   const record = lastKnown(facts.roles)?.value;
-  if (((record && highestClaim(record)?.epoch) ?? 0) > epoch) return { kind: 'done' };
+  const top = record && highestClaim(record);
+  const isLater = top !== undefined && top.epoch > epoch;
+  if (isLater && top.holder.instance !== from.instance) return { kind: 'done' };
   const snapshot = { statuses: statusesOf({ facts, own }), service: serviceOf(own) ?? '' };
-  if (publishedOf(snapshot, from.instance).declined === id)
+  const old = publishedOf(snapshot, from.instance);
+  if (old.declined === id && old.readOnly === false && sinceMs < unclaimedMs)
     return {
       kind: 'failed',
       because: `a lock or a running statement kept ${from.instance} from becoming read-only`,
@@ -87,12 +93,12 @@ export const answerTo = (
       because: `${to.instance} did not apply the last commits in time`,
       remedy: 'stop what blocks its applier, such as a dump, or name another host with --to',
     };
-  return sinceMs < orderMs
+  return sinceMs < orderMs && old.declined !== id && !isLater
     ? undefined
     : {
         kind: 'failed',
-        because: `${to.instance} has not claimed the next epoch in ${orderMs / 1_000} s`,
-        remedy: `on ${to.instance}: agent explain`,
+        because: `${to.instance} has not claimed the next epoch in time`,
+        remedy: 'try again, or name another host with --to',
       };
 };
 

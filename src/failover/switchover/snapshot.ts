@@ -24,7 +24,7 @@ export interface SwitchoverSnapshot {
   readonly facts: Facts;
   /** The arbiter's view. Without an arbiter, the servers as their agents report them. */
   readonly view: ArbiterView;
-  /** The cluster has no arbiter: the agents move the primary. */
+  /** The agents move the primary, not the arbiter. */
   readonly byAgents: boolean;
   readonly list: VotersEntry;
   readonly top: ClaimEntry;
@@ -69,6 +69,17 @@ export const viewOfAgents = (
     };
   }),
 });
+
+/** The agents' view, with the arbiter's recoveries and an operator's exclusions there, if it answers. */
+export const viewBeside = (agents: ArbiterView, arbiter: Facts['arbiter']): ArbiterView => {
+  if (arbiter?.kind !== 'known') return agents;
+  const { leader, recoveries, servers } = arbiter.value;
+  const withOrders = (server: SeenServer): SeenServer => {
+    const { barred, excluded } = servers.find(({ address }) => address.host === server.address.host) ?? {};
+    return { ...server, ...(barred && { barred }), ...(excluded && { excluded }) };
+  };
+  return { ...agents, leader, recoveries, servers: agents.servers.map(withOrders) };
+};
 
 export const seenAt = ({ view }: SwitchoverSnapshot, address: string): SeenServer | undefined =>
   view.servers.find((server) => server.address.host === address);

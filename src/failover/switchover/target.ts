@@ -1,6 +1,7 @@
 /** Which voters may become the primary in a switchover, and which is best: one that stays, and that clients reach. Pure. */
 
 import { nameOfVoter } from '../../cluster/members/digest.ts';
+import { raftReport } from '../../cluster/reports/raft.ts';
 import { serviceReport } from '../../cluster/reports/service.ts';
 import { isDue, noticeText } from '../../model/notice.ts';
 import type { PeerStatus } from '../../model/peer.ts';
@@ -101,15 +102,18 @@ export const unhealthyText = ({ about }: PeerStatus): string => {
   return `its stage ${stage.name} ${stage.result === 'failed' ? 'has failed' : 'is waiting'}`;
 };
 
-/** A primary does not need its own host's router. */
-const isOnlyRouterUnhealthy = ({ about, services }: PeerStatus): boolean =>
-  about !== undefined &&
-  about.stages.length > 0 &&
-  about.stages.every(({ name }) => serviceReport.anyAge({ services }, name.split('/')[0] ?? '').onlyRoutes);
+/** A primary does not need its own host's router, and a switchover by the agents needs no Orchestrator. */
+const lacksNothingNeeded = (status: PeerStatus, byAgents: boolean): boolean => {
+  const services = (status.about?.stages ?? []).map(({ name }) => name.split('/')[0] ?? '');
+  const isNeedless = (service: string): boolean =>
+    serviceReport.anyAge(status, service).onlyRoutes ||
+    (byAgents && raftReport.anyAge(status, service).raft !== undefined);
+  return services.length > 0 && services.every(isNeedless);
+};
 
-const byHealth = ({ statuses }: SwitchoverSnapshot, voter: Voter): string | undefined => {
+const byHealth = ({ statuses, byAgents }: SwitchoverSnapshot, voter: Voter): string | undefined => {
   const status = statuses.get(voter.instance);
-  return status === undefined || status.governor?.well === true || isOnlyRouterUnhealthy(status)
+  return status === undefined || status.governor?.well === true || lacksNothingNeeded(status, byAgents)
     ? undefined
     : unhealthyText(status);
 };
@@ -129,6 +133,8 @@ const byServer = (snapshot: SwitchoverSnapshot, voter: Voter): string | undefine
   if (lagSeconds === undefined) return 'its replication does not run, or its lag is not known';
   if (lagSeconds > successorLagSeconds)
     return `it is ${lagSeconds} s behind, ${successorLagSeconds} s are allowed`;
+  if (snapshot.byAgents && seen.excluded === true)
+    return "an operator's downtime or filter in Orchestrator keeps it from being promoted";
   return seen.barred === true ? 'Orchestrator may not promote it: its promotion rule is must_not' : undefined;
 };
 

@@ -18,6 +18,7 @@ import { arbiter } from './arbiter.ts';
 import { coordination } from './coordination.ts';
 import { type Caller, call, leaderEndpoint } from './desired-call.ts';
 import { candidatesWants } from './desired-candidates.ts';
+import { discoveryWants } from './desired-discovery.ts';
 import type { OrchestratorSecrets } from './desired-files.ts';
 import { placementWants, unsettled } from './desired-placement.ts';
 import { recoveriesWants } from './desired-recoveries.ts';
@@ -143,7 +144,7 @@ const candidates = (input: Input, facts: Facts, observed: Observed, caller: Call
   });
 };
 
-/** Uses only readings of this pass, and acts only while recoveries are enabled. */
+/** Asks for a takeover, or tells of a switchover that needed none. Uses only readings of this pass. */
 const takeover = (input: Input, facts: Facts, observed: Observed, caller: Caller): readonly Want[] => {
   const view = arbiter(input, facts, observed);
   const incarnation = lastKnown(facts.members)?.value.incarnation;
@@ -152,16 +153,15 @@ const takeover = (input: Input, facts: Facts, observed: Observed, caller: Caller
   if (view.kind === 'unknown' || incarnation === undefined || top === undefined || address === undefined)
     return [];
   const turns = coordination(input, facts, observed);
-  return takeoverWants({
-    caller,
+  const common = { caller, facts, incarnation, view: view.value };
+  const takeovers = takeoverWants({
+    ...common,
     cluster: input.config.cluster.name,
-    facts,
-    incarnation,
-    view: view.value,
     steady: turns.kind === 'known' && turns.steady,
     paused: clusterPause(facts.roles, facts.at) !== undefined,
     primary: { epoch: top.epoch, instance: top.holder.instance, address },
   });
+  return [...discoveryWants(common), ...takeovers];
 };
 
 /** Uses only readings of this pass, and acts only while the primary is writable and no failover or restart is under way. */

@@ -3,8 +3,9 @@ import { agentYaml } from '../../../lab/cluster/cluster.ts';
 import { shareCluster } from '../../../lab/cluster/shared.ts';
 import { settledCluster } from '../../../lab/cluster/standing.ts';
 
-/** Accounts may keep the privilege to write on a read-only server. */
-const allowing = agentYaml.replace('profile: mysql\n', '$&    options: { allow_read_only_writers: true }\n');
+/** Accounts may keep the privilege to write on a read-only server, and Orchestrator switches over, as in older clusters. */
+const options = '{ allow_read_only_writers: true, switchover: orchestrator }';
+const allowing = agentYaml.replace('profile: mysql\n', `$&    options: ${options}\n`);
 
 /** A planned takeover may be stopped by a pause of the cluster, which each agent comes to know of soon. */
 const yamlAtBoot = `${allowing}    options:

@@ -7,6 +7,7 @@ import type { SwitchoverOrder } from '../../../model/election.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { peerStatus } from '../../../model/peer.ts';
 import { lastKnown } from '../../../model/reading.ts';
+import { unclaimedMs } from '../../../model/switchover.ts';
 import type { ServerView } from './driver.ts';
 import { resigningNote } from './notes.ts';
 export const ordersIn = ({
@@ -18,7 +19,14 @@ export const ordersIn = ({
 /** How long the successor of a switchover may take to apply the primary's last commits, ms. */
 const catchUpMs = 2_000;
 
-/** The switchover that this host gives up: as a primary that has tried and is still writable, or as a successor that lags. */
+/** Whether this server has been read-only for as long as a successor may take to claim. */
+const isOverdue = (service: string, { election, writability, at }: Facts): boolean =>
+  election?.elects === 'backstop' && at.mono - (writability?.[service]?.since ?? at.mono) >= unclaimedMs;
+
+/**
+ * The switchover that this host gives up: as a primary that has tried, and is still writable or has waited too long, or as a
+ * successor that lags.
+ */
 export const declinedOrder = (
   service: string,
   facts: Facts,
@@ -26,8 +34,8 @@ export const declinedOrder = (
   gtid: Gtids,
 ): string | undefined => {
   const orders = ordersIn(facts);
-  const tried = resigningNote(service).read(facts.state).id;
-  if (!server.readOnly) return orders.find((order) => order.id === tried)?.id;
+  const tried = orders.find((order) => order.id === resigningNote(service).read(facts.state).id);
+  if (!server.readOnly || (tried !== undefined && isOverdue(service, facts))) return tried?.id;
   const { outage } = facts.election ?? {};
   const self = lastKnown(facts.identity)?.value.instance;
   const order = orders.find((one) => one.to === self && one.epoch === outage?.epoch);

@@ -168,3 +168,27 @@ describe('nothing is taken over', () => {
     expect(stageOf({}, { seen })).toMatchObject({ shouldRun: { run: false }, wants: [] });
   });
 });
+
+describe('after a switchover by the agents, Orchestrator', () => {
+  const writers = [epoch(1, 1), epoch(2, 2, { elected: 'switchover' })];
+  const reporting = (number: number, mysql: object) =>
+    answer(number, three, { services: { mysql: { server: `s-${number}`, ...mysql } } });
+  const peers = [
+    reporting(2, { readOnly: false }),
+    reporting(3, { readOnly: true, replicatesFrom: '10.0.0.2' }),
+  ];
+  const told = (servers: Given['servers'] & {}, facts = {}) =>
+    callsOf(leaderStage('takeover', { writers, servers, recoveries: [], facts: { peers, ...facts } }));
+  const before = [topologyServer(1, 0, { ReadOnly: false }), topologyServer(2, 1), topologyServer(3, 1)];
+
+  it('is told of each server that has taken its new place, once', () => {
+    expect(told(before)).toEqual(['discover/10.0.0.2/3306', 'discover/10.0.0.3/3306']);
+    const epochs = { 2: { 'discover 10.0.0.2': { at: at.wall, result: 'done' } } };
+    const state = { ...emptyState, effects: { incarnation: 'inc-1', epochs } };
+    expect(told(before, { state })).toEqual(['discover/10.0.0.3/3306']);
+  });
+
+  it('is told nothing that it has seen by itself', () => {
+    expect(told([topologyServer(2, 0, { ReadOnly: false }), topologyServer(3, 2)])).toEqual([]);
+  });
+});
