@@ -1,0 +1,141 @@
+/** A switchover that the agents perform in a cluster with Orchestrator. */
+import { describe, expect, it } from 'vitest';
+import { fenceWaitOf } from '../../../../src/failover/lease/fence-wait.ts';
+import { decideRole } from '../../../../src/failover/role/decide.ts';
+import { decideSwitchover } from '../../../../src/failover/switchover/decide.ts';
+import { answerTo, progressOf } from '../../../../src/failover/switchover/progress.ts';
+import type { JsonObject } from '../../../../src/model/json.ts';
+import { known, unknown } from '../../../../src/model/reading.ts';
+import { emptyState } from '../../../../src/model/state.ts';
+import { unclaimedMs } from '../../../../src/model/switchover.ts';
+import { declinedOrder } from '../../../../src/services/common/replication/switchover.ts';
+import {
+  firstEpoch,
+  type LosslessCase,
+  losslessCase,
+  report,
+  told,
+} from '../../../support/builders/lossless.ts';
+import * as by from '../../../support/builders/mysql.ts';
+import { words } from '../../../support/builders/role.ts';
+import { plan, type SwitchoverCase, switchoverInput } from '../../../support/builders/switchover.ts';
+
+const away = { arbiter: unknown<never>('raft has no leader') };
+const election = { elects: 'backstop', hearsPrimary: true, hasSeenPrimary: true } as const;
+const order = { id: 'o1', epoch: 1, to: 'i-2' };
+
+const agent = (server: JsonObject = {}) => ({
+  status: { ballot: {} },
+  server: { elects: 'backstop', switchesOver: true, ...server },
+});
+const all = { 'i-1': agent(), 'i-2': agent(), 'i-3': agent() };
+const decide = (given: SwitchoverCase) =>
+  decideSwitchover(switchoverInput({ ...given, told: { ...all, ...given.told } }));
+
+describe('the plan', () => {
+  it('is for the agents, whether or not Orchestrator answers or a replica is dead', () => {
+    for (const given of [{}, { facts: away }, { self: 'i-1', told: { 'i-3': undefined } }])
+      expect(decide(given)).toMatchObject({ kind: 'plan', byAgents: true });
+  });
+
+  it('is a takeover while one agent does not know that way, and names the option', () => {
+    const told = { 'i-2': agent({ switchesOver: null }) };
+    expect(decide({ told })).not.toHaveProperty('byAgents');
+    expect(JSON.stringify(decide({ told }))).toContain('switchover: agents');
+    expect(decide({ told, facts: away }).kind).toBe('unknown');
+  });
+
+  it.each([{ barred: true }, { excluded: true }] as const)("obeys Orchestrator's %j", (exclusion) => {
+    expect(decide({ seen: { 'i-2': exclusion } })).toMatchObject({ to: { instance: 'i-3' } });
+  });
+
+  it('takes a target whose Orchestrator is unhealthy, but not one whose server is', () => {
+    const waitingIn = (name: string) => {
+      const input = switchoverInput({ self: 'i-2', target: 'i-2', told: all });
+      const own = {
+        ...input.own,
+        governor: { well: false, wants: [] },
+        about: { hostname: 'b', checks: [], stages: [{ name, result: 'waiting' }] },
+        services: { ...input.own.services, orchestrator: { raft: { known: false } } },
+      };
+      return decideSwitchover({ ...input, own }).kind;
+    };
+    expect([waitingIn('orchestrator'), waitingIn('mysql/role')]).toEqual(['plan', 'refuse']);
+  });
+});
+
+describe('the primary', () => {
+  it('resigns for an order', () => {
+    const opening = { epoch: 1, start: 's1', phase: 'open' } as const;
+    const input = { election, switchover: order, opening };
+    const [role] = losslessCase({ self: 'i-1', local: { open: true }, input });
+    expect(decideRole(role)).toMatchObject({ kind: 'resign', order });
+  });
+
+  it('gives it up when no successor has claimed in time', () => {
+    const declinedAfter = (ms: number) => {
+      const facts = by.facts('i-1', {
+        election,
+        switchover: order,
+        writability: { mysql: { open: false, since: by.now.mono - ms } },
+        state: { ...emptyState, notes: { 'mysql.resigning': { id: 'o1' } } },
+      });
+      return declinedOrder('mysql', facts, { readOnly: true, executed: 'a' } as never, words);
+    };
+    expect([declinedAfter(unclaimedMs - 1), declinedAfter(unclaimedMs)]).toEqual([undefined, 'o1']);
+  });
+
+  it('has undone it, and not been overtaken, if it claims the next epoch itself', () => {
+    const writers = [by.writerEntry(1, 'i-1'), by.writerEntry(2, 'i-1', { elected: 'reopening' })];
+    const roles = known(by.record({ writers, opened: [1, 2].map(by.openedEntry) }), by.now);
+    const [{ facts, own }, byAgents] = [
+      switchoverInput({ facts: { roles } }),
+      { ...plan, byAgents: true } as const,
+    ];
+    const answer = answerTo(order, byAgents, 7_000, facts, own);
+    expect(answer?.kind).toBe('failed');
+    expect(progressOf(byAgents, answer && { answer, mono: by.now.mono - 1_000 }, facts, own)).toEqual({
+      steps: ['undone'],
+      result: 'failed',
+      reclaimed: 2,
+    });
+  });
+});
+
+describe('the fence wait, while Orchestrator and the voter i-3 do not answer,', () => {
+  const source = { replicatesFrom: by.addressOf('i-1') };
+  const released = { acknowledged: 2, closedEpochs: [1], holder: firstEpoch.holder };
+  const waitMs = (elected: 'switchover' | 'failover' | 'reopening', given: LosslessCase = {}) => {
+    const top = by.writerEntry(2, given.self ?? 'i-2', { elected });
+    const [input, record] = losslessCase({
+      peers: [told('i-1', 'a', report({ fenced: 1 }), {}, released)],
+      ...given,
+      record: { writers: [firstEpoch, top] },
+      input: { ...away, election, ...given.input },
+    });
+    return fenceWaitOf(input, record, top, by.now.mono).until - by.now.mono;
+  };
+
+  it('is none after a switchover', () => {
+    expect([waitMs('switchover'), waitMs('failover')]).toEqual([0, 33_000]);
+  });
+
+  it('is none for a primary that undoes a switchover', () => {
+    const undoing = {
+      self: 'i-1',
+      local: { source: undefined },
+      peers: [told('i-2', 'a', report(), source, { acknowledged: 2 })],
+    };
+    expect(waitMs('reopening', { ...undoing, input: { failedSwitchover: 1 } } as never)).toBe(0);
+    expect(waitMs('reopening', undoing as never)).toBe(33_000);
+  });
+
+  it('covers a takeover that has moved a server, or made one writable', () => {
+    const below = { replicatesFrom: by.addressOf('i-3') };
+    const old = (server = {}) => told('i-1', 'a', report({ fenced: 1 }), server, released);
+    expect(waitMs('switchover', { local: { source: by.addressOf('i-3') } })).toBe(33_000);
+    expect(waitMs('switchover', { peers: [old(below)] })).toBe(33_000);
+    const writable = told('i-3', 'a', report(), { readOnly: false }, { acknowledged: 2 });
+    expect(waitMs('switchover', { peers: [old(), writable] })).toBe(33_000);
+  });
+});
