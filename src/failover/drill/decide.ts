@@ -7,7 +7,7 @@ import type { Block, DrillDecision } from '../../model/drill.ts';
 import { known } from '../../model/reading.ts';
 import type { Voter } from '../../model/roles.ts';
 import type { Objection } from '../../model/switchover.ts';
-import { decideSwitchover, refuse, switchoverSnapshotOf } from '../switchover/decide.ts';
+import { decideSwitchover, plannedSnapshotOf, refuse } from '../switchover/decide.ts';
 import type { SwitchoverSnapshot } from '../switchover/snapshot.ts';
 import { notAVoter, voterCalled } from '../switchover/target.ts';
 import { electedLate, lossSnapshotOf } from './backstop.ts';
@@ -93,7 +93,7 @@ const remembering = (facts: DrillInput['facts']): DrillInput['facts'] => {
 };
 
 export const decideDrill = (input: DrillInput): DrillDecision => {
-  const snapshot = (input.graceful ? switchoverSnapshotOf : lossSnapshotOf)({
+  const snapshot = (input.graceful ? plannedSnapshotOf : lossSnapshotOf)({
     ...input,
     facts: remembering(input.facts),
   });
