@@ -25,6 +25,8 @@ const localMs = 100;
 const firstMs = 15_000;
 /** An arbiter that takes `hungMs` counts as hung, and gets a timeout of `briefMs` until it answers again. */
 const arbiterMs = { hungMs: 850, briefMs: 300 };
+/** For how long a switchover by the agents goes on after its order was last seen, ms. */
+const afterOrderMs = 4_000;
 
 /** The role stages that may run, and the stages that they need. Those are planned only to see whether they are ready. */
 const freeIn = (all: readonly DesiredStage[], busy: ReadonlySet<string>): readonly DesiredStage[] => {
@@ -56,6 +58,8 @@ export class RolePasses {
   /** Since when the primary has been moving, ms since boot. */
   #movingSince: number | undefined;
   #isArbiterHung = false;
+  /** When a switchover was last seen ordered, ms since boot. */
+  #orderedAt = Number.NEGATIVE_INFINITY;
 
   constructor(deps: CycleDeps, passes: Passes) {
     this.#deps = deps;
@@ -98,12 +102,18 @@ export class RolePasses {
 
   /** Reads the services that take part in failover. The others keep their observations from `before`. */
   async #readRoles(before: Facts, signal: AbortSignal): Promise<Facts> {
-    const { services, collector } = this.#deps;
+    const { services, collector, clock } = this.#deps;
+    const [last, now] = [this.#passes.newest ?? before, clock.now().mono];
+    if (last.switchover ?? last.peers.some(({ status }) => status?.switchover)) this.#orderedAt = now;
+    const isOrdered = now - this.#orderedAt < afterOrderMs;
     const some = services.map((service): BoundService => {
       if (service.guards) return service;
-      return service.arbiter(before) === undefined
-        ? { ...service, observe: async () => before.observed[service.name] }
-        : this.#briefly(service);
+      const keeping = ({ observed }: Facts) => ({ ...service, observe: async () => observed[service.name] });
+      if (service.arbiter(before) === undefined) return keeping(before);
+      // A switchover takes a dozen passes and needs no arbiter, so one that has failed to answer is not asked in each.
+      return isOrdered && last.arbiter?.kind === 'unknown'
+        ? keeping(last)
+        : this.#briefly(service, isOrdered);
     });
     return collector.conclude(
       await this.#passes.gather(some, { wakes: true, hurried: true }, signal),
@@ -111,10 +121,10 @@ export class RolePasses {
     );
   }
 
-  #briefly(arbiter: BoundService): BoundService {
+  #briefly(arbiter: BoundService, isOrdered: boolean): BoundService {
     const { clock } = this.#deps;
     const observe: BoundService['observe'] = async (base, ports, ctx) => {
-      const [started, wasHung] = [clock.now().mono, this.#isArbiterHung];
+      const [started, wasHung] = [clock.now().mono, isOrdered || this.#isArbiterHung];
       const seen = await arbiter.observe(
         base,
         ports,

@@ -93,10 +93,13 @@ const peersWait = ({ input, entry }: Started, status: RaftStatus): readonly Want
 
 /** The wants that follow the unit's want; they end at the first wait. */
 export const afterStart = (started: Started): readonly Want[] => {
-  const { observed, raft } = started;
+  const { facts, observed, raft } = started;
   const answer = raft ? observed.raft : observed.instances;
   if (answer.kind === 'unknown') {
-    return [waitFor('local', 'Orchestrator answers on its API', [paths.unit], answer.because)];
+    // One that hangs must not slow every cycle, and with it the server's repairs.
+    const { active, startedAt = facts.at.wall } = lastKnown(observed.unit)?.value ?? {};
+    const scope = active === 'active' && facts.at.wall - startedAt >= electionMs ? 'barrier' : 'local';
+    return [waitFor(scope, 'Orchestrator answers on its API', [paths.unit], answer.because)];
   }
   if (!raft || observed.raft.kind === 'unknown') return discoverSelf(started);
   const status = observed.raft.value;

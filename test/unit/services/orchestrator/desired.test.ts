@@ -153,3 +153,9 @@ describe('the unit', () => {
     expect(unitOf(grown)).toEqual(unitOf());
   });
 });
+
+it('an Orchestrator that hangs long after its start does not prolong the cycle', () => {
+  expect(wants(facts(), formed({ raft: unknown('no answer') })).at(-1)).toBe(
+    'wait barrier: Orchestrator answers on its API',
+  );
+});
