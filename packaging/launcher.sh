@@ -76,7 +76,13 @@ hold_recovery() {
     case $kind/$found in
       */abort) echo "agent failover-hook: recovery $ORC_RECOVERY_UID is settled without Orchestrator" && return 4 ;;
       failover/hold) ;;
-      takeover/hold | takeover/firm | takeover/behind)
+      failover/alive)
+        if ((now >= until)); then
+          echo "agent failover-hook: $ORC_FAILED_HOST is writable, and keeps its replicas"
+          return 4
+        fi
+        ;;
+      takeover/hold | takeover/firm | takeover/behind | takeover/alive)
         # Twice the time: an aborted takeover costs the clients more than a slow one.
         if ((now >= until + 10000)); then
           echo "agent failover-hook: the successor is not known to have all commits of $ORC_FAILED_HOST, which stays the primary"

@@ -18,9 +18,10 @@ import {
 /**
  * What the hook does. `go`: returns. `brief`: waits for another value, at most 10 s in all. `firm`: like `brief`, but a takeover
  * waits 20 s and is then aborted. `hold`: waits without a limit, but in a takeover like `firm`. `takeover`: like `brief` in a
- * takeover, else like `go`. `behind`: like `firm` in a takeover, else like `go`. `abort`: ends the recovery.
+ * takeover, else like `go`. `behind`: like `firm` in a takeover, else like `go`. `alive`: waits like `firm`,
+ * and then aborts a failover too. `abort`: ends the recovery.
  */
-export type Hold = 'go' | 'brief' | 'firm' | 'hold' | 'takeover' | 'behind' | 'abort';
+export type Hold = 'go' | 'brief' | 'firm' | 'hold' | 'takeover' | 'behind' | 'alive' | 'abort';
 
 export interface HoldInput {
   readonly opened: ClaimEntry;
@@ -28,6 +29,12 @@ export interface HoldInput {
   readonly address: string;
   /** The address of the primary that the agents are replacing, or have replaced for this epoch. */
   readonly replaced?: string | undefined;
+  /** The agents elect when Orchestrator does not, so an aborted recovery leaves no dead primary in place. */
+  readonly elects?: boolean;
+  /** This agent performs switchovers itself, as in a new cluster. There every recovery waits for it, in an async epoch too. */
+  readonly switchesOver?: boolean;
+  /** The agents are ordered to move this epoch's primary. */
+  readonly isOrdered?: boolean;
   readonly standings: VoterReports;
   readonly gtid: Pick<Gtids, 'contains'>;
 }
@@ -75,8 +82,9 @@ const holdOf = (input: HoldInput): Hold => {
   const unfinished = opened.lossless === undefined ? 'brief' : 'firm';
   const [go, brief] = isBehind(input) ? (['behind', 'firm'] as const) : (['go', 'brief'] as const);
   if (primary?.readOnly === true) return isHandedOver(input) ? go : unfinished;
+  // Its report may be a moment old. If it does live, the recovery would only take its replicas away.
+  if (primary?.readOnly === false && input.elects === true) return 'alive';
   if (!isRelayed(opened, standings)) return 'go';
-  // Its report may be a moment old. If it does live, it takes its replicas back afterwards.
   if (primary?.readOnly === false) return unfinished;
   const received = replicas.flatMap((replica) => receivedIn(replica, opened.epoch) ?? []);
   const isSafe =
@@ -99,19 +107,22 @@ export const holdLines = (
   recoveries: readonly SeenRecovery[],
   isSettled: (recovery: SeenRecovery) => boolean,
 ): readonly (readonly [subject: string, hold: Hold])[] => {
-  const { opened, address, standings, replaced } = input;
-  const unseen = opened.lossless !== undefined ? 'hold' : isRelayed(opened, standings) ? 'brief' : 'takeover';
+  const { opened, address, standings, switchesOver, isOrdered } = input;
+  const hasResigned = isOrdered === true && standings.primary?.readOnly === true;
+  const replaced = [...new Set([input.replaced ?? [], hasResigned ? address : []].flat())];
+  const isAwaited = switchesOver === true || isRelayed(opened, standings);
+  const unseen = opened.lossless !== undefined ? 'hold' : isAwaited ? 'brief' : 'takeover';
   const unended = recoveries.filter(({ endedAt }) => endedAt === undefined);
   return [
     ...unended.flatMap((recovery) => {
       // A former raft leader cannot finish its recovery. It would only take the replicas from a primary that lives.
       const isFutile = recovery.orphaned === true && standings.primary?.readOnly !== undefined;
-      const isOverruled = recovery.failed.host === replaced;
+      const isOverruled = replaced.includes(recovery.failed.host);
       if (recovery.acknowledged || isFutile || isOverruled || isSettled(recovery))
         return [[recovery.uid, 'abort'] as const];
       return recovery.failed.host === address ? [[recovery.uid, holdOf(input)] as const] : [];
     }),
-    ...(replaced === undefined ? [] : [[replaced, 'abort'] as const]),
-    ...(replaced === address ? [] : [[address, unseen] as const]),
+    ...replaced.map((host) => [host, 'abort'] as const),
+    ...(replaced.includes(address) ? [] : [[address, unseen] as const]),
   ];
 };

@@ -31,6 +31,9 @@ export interface RecoveriesInput {
 /** A recovery takes seconds. One that has not ended after this long is stuck; in ms. */
 export const stuckMs = 60_000;
 
+/** The hook aborts a recovery of a writable primary after 10 s. Until it is acknowledged, it blocks the next one; in ms. */
+const abortedMs = 15_000;
+
 const following = (view: ArbiterView, host: string, visited: readonly string[] = []): readonly string[] => {
   const master = view.servers.find((s) => s.address.host === host)?.master?.host;
   if (master === undefined || visited.includes(master)) return visited;
@@ -110,14 +113,15 @@ const startOf = (recoveries: readonly Recovery[], uid: string): number =>
  * is alive (the reactivation rule). Both times come from this host's clock.
  */
 const cameToNothing = (
-  { view, at, recoveries }: RecoveriesInput,
+  { view, at, recoveries, writer }: RecoveriesInput,
   { uid, kind, failed, successor, endedAt }: SeenRecovery,
 ): Settled | undefined => {
   if (endedAt !== undefined || successor !== undefined || (kind !== 'takeover' && kind !== 'master'))
     return undefined;
-  const lives = view.servers.some((s) => s.address.host === failed.host && s.alive);
+  const seen = view.servers.find((s) => s.address.host === failed.host && s.alive);
+  const limitMs = failed.host === writer && seen?.readOnly === false ? abortedMs : stuckMs;
   const age = at.wall - startOf(recoveries, uid);
-  if (!lives || !(age > stuckMs) || !isFollowed(view, failed.host)) return undefined;
+  if (seen === undefined || !(age > limitMs) || !isFollowed(view, failed.host)) return undefined;
   return { because: 'it came to nothing: everybody still follows the old master' };
 };
 

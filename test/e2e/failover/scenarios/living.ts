@@ -31,10 +31,13 @@ describe('a primary whose agent is gone for good', () => {
 });
 
 describe('a live primary that Orchestrator declares dead', () => {
-  it('claims the next epoch itself; in the end all replicate from one primary, and no row is lost', async () => {
+  it('claims the next epoch itself if no hook can run; in the end all replicate from one primary, and no row is lost', async () => {
     const loss = await losses.begin();
     const { before, load, epoch } = loss;
-    await orderOfLeader(loss.cluster.hosts, 'force-master-failover/orders');
+    const { hosts } = loss.cluster;
+    for (const host of hosts) await host.run(['rm', '/usr/bin/agent']);
+    await orderOfLeader(hosts, 'force-master-failover/orders');
+    for (const host of hosts) await host.run(['ln', '-s', '../lib/hostkeel/agent', '/usr/bin/agent']);
     await untilEpoch(loss.cluster.aws, epoch + 1);
     await load.untilAcknowledged(Date.now(), loss.cluster.hosts);
     await losses.end('taken for dead', loss);

@@ -1,6 +1,6 @@
 /** What the hook before a failover is told. */
 import { describe, expect, it } from 'vitest';
-import { holdLines } from '../../../../src/failover/lossless/hold.ts';
+import { type HoldInput, holdLines } from '../../../../src/failover/lossless/hold.ts';
 import { voterReportsIn } from '../../../../src/failover/lossless/voter-reports.ts';
 import type { SeenRecovery } from '../../../../src/model/arbiter.ts';
 import {
@@ -18,11 +18,20 @@ import { recovery, words } from '../../../support/builders/role.ts';
 const address = addressOf('i-1');
 const asynchronous = { writers: [writerEntry(1, 'i-1')] };
 
-const lines = (given: LosslessCase, recoveries: readonly SeenRecovery[], settled = '') => {
+const lines = (
+  given: LosslessCase,
+  recoveries: readonly SeenRecovery[],
+  settled = '',
+  more: Partial<HoldInput> = {},
+) => {
   const [input, record] = losslessCase(given);
   const [opened = firstEpoch] = record.writers;
   const standings = voterReportsIn(input, record, opened);
-  return holdLines({ opened, address, standings, gtid: words }, recoveries, ({ uid }) => uid === settled);
+  return holdLines(
+    { opened, address, standings, gtid: words, ...more },
+    recoveries,
+    ({ uid }) => uid === settled,
+  );
 };
 
 const word = (given: LosslessCase) => lines(given, [recovery('r1', 'i-1')])[0]?.[1];
@@ -47,6 +56,29 @@ describe('a recovery of an unreachable primary', () => {
 
   it('is not held in an async epoch', () => {
     expect(word({ record: asynchronous, peers: [told('i-3', 'a', receiving('a,b'))] })).toBe('go');
+  });
+});
+
+describe('a recovery where the agents elect', () => {
+  const running = [recovery('r1', 'i-1')];
+  const primary = (readOnly: boolean) => ({ peers: [told('i-1', 'a', report(), { readOnly })] });
+
+  it('is aborted if the primary stays writable', () => {
+    for (const record of [{}, asynchronous])
+      expect(lines({ ...primary(false), record }, running, '', { elects: true })[0]).toEqual(['r1', 'alive']);
+  });
+
+  it('waits for the agent in an async epoch of a new cluster', () => {
+    expect(lines({ record: asynchronous }, [], '', { switchesOver: true })).toEqual([[address, 'brief']]);
+  });
+
+  it('is aborted while the primary is read-only for their switchover, but not once it is lost', () => {
+    const ordered = { elects: true, isOrdered: true };
+    expect(lines(primary(true), running, '', ordered)).toEqual([
+      ['r1', 'abort'],
+      [address, 'abort'],
+    ]);
+    expect(lines({}, running, '', ordered).flat()).not.toContain('abort');
   });
 });
 

@@ -46,6 +46,7 @@ describe('the hook before a failover', () => {
     ['failover', 'brief', 0, 10],
     ['failover', 'firm', 0, 10],
     ['failover', 'hold', stillHeld, 24],
+    ['failover', 'alive', 4, 10],
     ['failover', 'abort', 4, 1],
     ['takeover', 'go', 0, 1],
     ['takeover', 'takeover', 0, 10],
@@ -53,6 +54,7 @@ describe('the hook before a failover', () => {
     ['takeover', 'firm', 4, 20],
     ['takeover', 'behind', 4, 20],
     ['takeover', 'hold', 4, 20],
+    ['takeover', 'alive', 4, 20],
     ['takeover', 'abort', 4, 1],
   ] as const)('in a %s answers the word %s with exit code %i after %i s', (kind, word, status, seconds) => {
     expect(hook(kind, { 0: `r1 ${word}` })).toMatchObject({ status, seconds });

@@ -108,6 +108,10 @@ describe('a recovery without an epoch', () => {
     expect(acknowledged(stuck(stuckMs + 1))).toBe(true);
     const open = [server(1, 0, { ReadOnly: false }), server(2, 1), server(3, 1)];
     expect(acknowledged({ ...stuck(stuckMs + 1), servers: open })).toBe(true);
+    expect([15_000, 15_001].map((ms) => acknowledged({ ...stuck(ms), servers: open }))).toEqual([
+      false,
+      true,
+    ]);
     expect(acknowledged(stuck(stuckMs))).toBe(false);
     expect(acknowledged({ ...stuck(stuckMs + 1), servers: [server(1), server(2), server(3, 2)] })).toBe(
       false,

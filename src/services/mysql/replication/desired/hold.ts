@@ -15,6 +15,7 @@ import { holdPath } from '../../../../model/places.ts';
 import { lastKnown } from '../../../../model/reading.ts';
 import type { DesiredStage } from '../../../../model/want.ts';
 import { sideStage } from '../../../common/desired-stage.ts';
+import { ordersIn } from '../../../common/replication/switchover.ts';
 import { evenPaused, write } from '../../desired/steps.ts';
 import { dialects } from '../../dialect/index.ts';
 import type { Observed } from '../../observed.ts';
@@ -37,6 +38,9 @@ const contentOf = (service: string, facts: Facts, observed: Observed): string | 
     opened,
     address,
     replaced: former && at(former),
+    elects: facts.election !== undefined,
+    switchesOver: own.switchesOver,
+    isOrdered: ordersIn(facts).some(({ epoch }) => epoch === opened.epoch),
     standings,
     gtid: gtidsOf(dialects[observed.dialect]),
   };
