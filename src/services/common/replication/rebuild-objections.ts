@@ -76,16 +76,13 @@ const isJoiner = ({
 }: Pick<RebuildScope, 'record'> & { readonly self: { readonly instance: string } }): boolean =>
   newestVoters(record)?.members.every(({ instance }) => instance !== self.instance) === true;
 
+/**
+ * An Orchestrator that does not answer is no obstacle: the primary must be writable, and then no successor claims. A server that
+ * repairs itself replicates from no server, so no recovery can name it.
+ */
 const recoveries = (context: RebuildScope): readonly Objection[] => {
-  const { arbiter } = context.facts;
-  if (arbiter === undefined || (arbiter.kind === 'unknown' && isJoiner(context))) return [];
-  if (arbiter.kind === 'unknown')
-    return [
-      {
-        because: `cannot read from Orchestrator whether a recovery involves this server: ${arbiter.because}`,
-        remedy: 'see what is wrong with it: agent check orchestrator',
-      },
-    ];
+  const { arbiter, rebuild } = context.facts;
+  if (arbiter?.kind !== 'known' || (rebuild?.kind !== 'forget' && rebuild?.repairs === true)) return [];
   const busy = unsettled(context.record, arbiter.value).find(
     (r) =>
       !r.acknowledged &&

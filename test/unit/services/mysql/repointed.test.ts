@@ -36,10 +36,18 @@ interface Given {
   readonly arbiter?: Reading<ArbiterView>;
   readonly record?: Partial<RoleRecord>;
   readonly executed?: string;
+  readonly elects?: true;
 }
 
 /** i-2, which followed i-1 in epoch 1, and follows i-3 unless said otherwise. */
-const list = ({ replication = { host: '10.0.0.3' }, astray, arbiter, record, executed }: Given = {}) => {
+const list = ({
+  replication = { host: '10.0.0.3' },
+  astray,
+  arbiter,
+  record,
+  executed,
+  elects,
+}: Given = {}) => {
   const state = noted({}, astray === undefined ? {} : { 'mysql.astray': astray });
   const more = executed === undefined ? {} : { executed };
   const roles = known(
@@ -49,6 +57,10 @@ const list = ({ replication = { host: '10.0.0.3' }, astray, arbiter, record, exe
   return wants(replica(replication, more), {
     state,
     roles,
+    ...(elects && {
+      election: { elects: 'backstop', hearsPrimary: true, hasSeenPrimary: true },
+      peers: [by.peer('i-1', { acknowledged: 1, voters: 1 }, { executed: '0-1-9', readOnly: false })],
+    }),
     ...(arbiter === undefined ? {} : { arbiter }),
   });
 };
@@ -138,6 +150,8 @@ describe('a takeover', () => {
     const there = list({ astray, arbiter });
     expect(told(there)).toEqual(['mysql/role/state.note/over', 'wait until replication from 10.0.0.1 runs']);
     expect(waitOf(there).because).toContain(`; ${because}`);
+    // Where the agents elect, a writable primary gets its replicas back whatever Orchestrator says.
+    expect(told(list({ astray, arbiter, elects: true }))).toContain(moved);
   });
 
   it.each([

@@ -25,6 +25,11 @@ const moveBackWhileWritableMs = 8_000;
 const namesAnother = ({ kind, successful, successor }: SeenRecovery, primary: string): boolean =>
   kind !== 'intermediate' && successful && successor !== undefined && successor.host !== primary;
 
+/** Where the agents elect, the report of the primary's agent counts for more than Orchestrator's. */
+const isServed = ({ facts, input, decision, present }: ReplicaContext): boolean =>
+  present.role.election !== undefined &&
+  serverReport.fresh(peerStatus(facts, decision.writer.instance), input.service).readOnly === false;
+
 /** Why it may be a takeover that moved the replica; undefined when none runs and none waits for its claim. */
 export const takeover = (
   follow: ReplicaContext,
@@ -32,7 +37,8 @@ export const takeover = (
 ): string | undefined => {
   // Without an arbiter, only an operator moves a replica.
   if (arbiter === undefined) return undefined;
-  if (arbiter.kind === 'unknown') return `whether a recovery runs is not known: ${arbiter.because}`;
+  if (arbiter.kind === 'unknown')
+    return isServed(follow) ? undefined : `whether a recovery runs is not known: ${arbiter.because}`;
   const record = lastKnown(follow.facts.roles)?.value;
   const recoveries = record === undefined ? [] : unsettled(record, arbiter.value);
   const running = recoveries.find(isRunning);
@@ -66,12 +72,9 @@ export const repointedOf = (follow: ReplicaContext): Repointed => {
   const { replication } = present.server;
   const isOwnStop = notesOf(facts, input.service).drain?.resumes === true;
   if (replication !== undefined && wasStopped(replication) && !isOwnStop) return { kind: 'stopped' };
-  const { arbiter, election } = present.role;
-  const isWritable =
-    election !== undefined &&
-    serverReport.fresh(peerStatus(facts, decision.writer.instance), input.service).readOnly === false;
+  const isWritable = isServed(follow);
   const waitMs = isWritable ? moveBackWhileWritableMs : moveBackMs;
-  const because = isWritable && arbiter?.kind === 'unknown' ? undefined : takeover(follow, arbiter);
+  const because = isWritable ? undefined : takeover(follow, present.role.arbiter);
   if (because !== undefined) return { kind: 'takeover', because };
   const now = facts.at.mono;
   const source = replication === undefined ? 'nobody' : `${replication.host}:${replication.port}`;

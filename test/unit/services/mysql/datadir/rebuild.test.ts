@@ -168,11 +168,6 @@ describe('it is refused', () => {
       'recovery u9 of 10.0.0.1 is not settled',
     ],
     [
-      'while nobody knows of recoveries',
-      { arbiter: unknown('it is down') },
-      'cannot read from Orchestrator whether a recovery involves this server: it is down',
-    ],
-    [
       'while it is promoted',
       { promotion: { epoch: 1, givesUp: [] } },
       'an operator is promoting this server',
@@ -248,4 +243,8 @@ it('of two voters the other one is enough', () => {
     kind: 'plan',
     from: { instance: 'i-1' },
   });
+});
+
+it('an Orchestrator that does not answer holds up no rebuild', () => {
+  expect(decide(cluster({ arbiter: unknown('it is down') }))).toMatchObject({ kind: 'plan' });
 });
