@@ -69,7 +69,7 @@ export const withBallot = (status: PeerStatus, { at, election, switchover }: Rol
   };
 };
 
-/** `agent switchover` on that host, in a cluster without an arbiter. */
+/** `agent switchover` on that host, where the agents perform it. */
 export const orderSwitchover = (world: World, on: Host): void => {
   const { writer, store, now, hosts } = world;
   const to = hosts.find(({ server, agent }) => server.master === writer?.index && server.up && agent.alive);

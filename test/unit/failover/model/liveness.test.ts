@@ -19,6 +19,16 @@ const bound = { commitMs: 20_000, followMs: 30_000 };
 const withoutTakeovers = (all: Histories): Histories =>
   all.map((history) => ({ ...history, events: history.events.filter(({ kind }) => kind !== 'takeover') }));
 
+/** The agents are ordered to switch over just before each event, a takeover included. */
+const amidSwitchovers = (all: Histories): Histories =>
+  all.map((history) => ({
+    ...history,
+    events: history.events.flatMap((event) => [
+      { ...event, kind: 'the agents switch over' as const, after: event.after % 1_200 },
+      event,
+    ]),
+  }));
+
 describe('the model', { timeout: 120_000 * times }, () => {
   it.each<[string, Histories]>([
     ['without Orchestrator', singleLosses({ count: 3, elects: 'first' })],
@@ -56,6 +66,15 @@ describe('the model', { timeout: 120_000 * times }, () => {
 
   it('loses nothing in takeovers either, however Orchestrator fails', () => {
     inEach(withFailingArbiter(troubles({ count: 3 })), 40, (history) =>
+      expect(recovered(history, true).world.violations).toEqual([]),
+    );
+  });
+
+  it.each<[string, Histories]>([
+    ['works', troubles({ count: 3 })],
+    ['fails', withFailingArbiter(troubles({ count: 3 }))],
+  ])('loses nothing in switchovers by the agents while Orchestrator %s', (_, all) => {
+    inEach(amidSwitchovers(all), 30, (history) =>
       expect(recovered(history, true).world.violations).toEqual([]),
     );
   });

@@ -3,6 +3,7 @@
 import { killAgent } from '../host.ts';
 import { quorumOf } from '../../../../../src/cluster/members/digest.ts';
 import { decidePromotion } from '../../../../../src/failover/promotion/decide.ts';
+import { orderSwitchover } from '../election.ts';
 import { befall, type Event } from '../events.ts';
 import { PostgresqlWorld } from '../postgresql/world.ts';
 import { stepMs } from '../world.ts';
@@ -21,7 +22,7 @@ export const commitKinds = [
 ] as const;
 
 export interface CommitEvent {
-  readonly kind: Event['kind'] | 'agent is downgraded' | 'agent is upgraded' | (typeof commitKinds)[number] | `Orchestrator ${Failing}`;
+  readonly kind: Event['kind'] | 'agent is downgraded' | 'agent is upgraded' | 'the agents switch over' | (typeof commitKinds)[number] | `Orchestrator ${Failing}`;
   /** `primary`: whoever the record names by then. */
   readonly who: number | 'primary';
   readonly other: number;
@@ -78,6 +79,9 @@ const befallCommits = (world: CommitWorld, { kind, who, other, after }: CommitEv
     case 'Orchestrator never ends a recovery':
     case 'Orchestrator has unknown analyses':
       world.arbiter.failing = kind.replace('Orchestrator ', '') as Failing;
+      break;
+    case 'the agents switch over':
+      orderSwitchover(world, member);
       break;
     case 'a person promotes':
       promote(world, member, []);

@@ -17,6 +17,7 @@ import type { Gtids, RoleInput } from '../../../../../src/failover/role/types.ts
 import type { PeerStatus } from '../../../../../src/model/peer.ts';
 import { lastKnown } from '../../../../../src/model/reading.ts';
 import type { RoleRecord } from '../../../../../src/model/roles.ts';
+import { ordersIn } from '../../../../../src/services/common/replication/switchover.ts';
 import { addressOf } from '../../../builders/mysql.ts';
 import { words } from '../../../builders/role.ts';
 import { withBallot, withElection } from '../election.ts';
@@ -156,8 +157,10 @@ export const holdFileOf = ({ agent, db }: Member, { input, record }: Pass): Data
     voterReportsOf(input, own, record, opened),
   ];
   const former = replacedByElection(record);
+  const elects = input.election !== undefined;
+  const isOrdered = ordersIn(input).some(({ epoch }) => epoch === opened.epoch);
   return holdLines(
-    { opened, address, replaced: former && addressOf(former), standings, gtid },
+    { opened, address, replaced: former && addressOf(former), standings, gtid, elects, isOrdered },
     view?.recoveries ?? [],
     (one) => !open.includes(one),
   );
