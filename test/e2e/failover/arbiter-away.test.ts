@@ -1,0 +1,133 @@
+/** Orchestrator hangs, has no leader or comes late, and prolongs no switchover and no repair. */
+import { expect, it } from 'vitest';
+import type { Host } from '../../../lab/bed/index.ts';
+import { type Load, startLoad } from '../../../lab/client/load.ts';
+import { castOf, endMoved, onceAllowed, switchover } from '../../../lab/client/moved.ts';
+import { outageOf } from '../../../lab/client/pauses.ts';
+import { agentYaml, idOf } from '../../../lab/cluster/cluster.ts';
+import { slowCommits } from '../../../lab/cluster/held.ts';
+import { sentenceOf, until, untilAnswered } from '../../../lab/cluster/look.ts';
+import { topEpoch } from '../../../lab/cluster/record.ts';
+import { cluster, shareCluster } from '../../../lab/cluster/shared.ts';
+import {
+  orchestratorApi,
+  orderOfLeader,
+  primaryHostOf,
+  settledCluster,
+  streamsFrom,
+} from '../../../lab/cluster/standing.ts';
+
+const yamlAtBoot = `${agentYaml}    options:
+      hooks: { veto: { graceful: true } }
+timing: { cycle: 5s }
+`;
+
+shareCluster(() => settledCluster({ name: 'arbiter-away', yamlAtBoot }));
+
+const signal = (hosts: readonly Host[], name: 'STOP' | 'CONT'): Promise<unknown> =>
+  Promise.all(hosts.map((host) => host.run(['systemctl', 'kill', '-s', name, 'orchestrator'])));
+
+/** The longest time without a commit since then, once that host has committed again; ms. */
+const pauseSince = async (load: Load, since: number, primary: Host, what: string): Promise<number> => {
+  await load.untilAcknowledged(Date.now(), [primary]);
+  const ms = outageOf(load.rows().filter(({ at }) => at >= since));
+  console.log(`${what}: ${ms} ms without a commit`);
+  return ms;
+};
+
+/** An instant before a commit, so that a pause which begins now is measured whole. */
+const mark = async (load: Load): Promise<number> => {
+  const since = Date.now();
+  await load.untilAcknowledged(since, cluster.hosts);
+  return since;
+};
+
+const expectMoved = async (load: Load, on: Host, to: Host, what: string): Promise<void> => {
+  const since = await mark(load);
+  const said = await onceAllowed(() => switchover(on, to, '--yes'));
+  expect(said).toMatchObject({ code: 0, stdout: expect.stringContaining(`${to.name} is the primary`) });
+  expect(await topEpoch(cluster.aws)).toMatchObject({ holder: idOf(to), elected: 'switchover' });
+  expect(await pauseSince(load, since, to, what)).toBeLessThan(10_000);
+};
+
+const untilStreams = (host: Host, from: Host): Promise<void> =>
+  until(
+    `${host.name} replicates from ${from.name}`,
+    async () => (await streamsFrom(host).catch(() => undefined)) === from.address,
+    () => sentenceOf(host),
+    180_000,
+  );
+
+it('the agents switch over beside a working Orchestrator, unless its veto forbids that', async () => {
+  const { writer, target, third } = await castOf(cluster);
+  const load = await startLoad(cluster);
+  await third.run(['agent', 'pause', '--cluster', '--for', '10m', '--reason', 'new disks']);
+  await untilAnswered(writer, ['switchover', '--dry-run'], 4, 'hooks.veto.graceful');
+  await third.run(['agent', 'resume', '--cluster']);
+  await expectMoved(load, third, target, 'a switchover');
+  await endMoved(cluster, 'beside Orchestrator', load);
+}, 300_000);
+
+it('a recovery of a writable primary moves nothing, and blocks no later takeover', async () => {
+  const { writer, target } = await castOf(cluster);
+  const [before, load] = [await topEpoch(cluster.aws), await startLoad(cluster)];
+  await expect(orderOfLeader(cluster.hosts, 'force-master-failover/orders')).rejects.toThrow();
+  const audit = async () => (await orchestratorApi(writer, 'audit-recovery')) as { Acknowledged: boolean }[];
+  await until(
+    'the recovery is acknowledged',
+    async () => (await audit())[0]?.Acknowledged === true,
+    async () => JSON.stringify(await audit()),
+  );
+  expect(await topEpoch(cluster.aws)).toEqual(before);
+  expect(await pauseSince(load, 0, writer, 'a late recovery')).toBeLessThan(3_000);
+  // Orchestrator answers with an error if the old primary's agent has repointed that server first.
+  const takeover = `graceful-master-takeover-auto/orders/${target.address}/3306`;
+  await orderOfLeader(cluster.hosts, takeover).catch((error) =>
+    expect(String(error)).toContain('ChangeMasterTo'),
+  );
+  await load.untilAcknowledged(Date.now(), [target]);
+  expect((await endMoved(cluster, "Orchestrator's own takeover", load)).writer).toBe(target);
+}, 300_000);
+
+it('while Orchestrator hangs, a switchover is finished or undone in 10 s', async () => {
+  const { writer, target, third } = await castOf(cluster);
+  const load = await startLoad(cluster);
+  await signal(cluster.hosts, 'STOP');
+  await expectMoved(load, third, target, 'a switchover while Orchestrator hangs');
+
+  await untilAnswered(third, ['switchover', '--to', idOf(writer), '--dry-run'], 0, 'move from');
+  const [since, held] = [await mark(load), await slowCommits(writer)];
+  const failed = await switchover(third, writer, '--force', '--yes').finally(held.release);
+  expect(failed).toMatchObject({
+    code: 1,
+    stdout: expect.stringContaining(`${target.name} remains the primary`),
+  });
+  expect(await pauseSince(load, since, target, 'an undone switchover')).toBeLessThan(10_000);
+  await signal(cluster.hosts, 'CONT');
+  expect((await endMoved(cluster, 'Orchestrator hung', load)).writer).toBe(target);
+}, 400_000);
+
+it('a switchover takes no longer when a host is dead, and Orchestrator has no leader', async () => {
+  const { writer, target, third } = await castOf(cluster);
+  const load = await startLoad(cluster);
+  await third.pullPlug();
+  await signal([writer], 'STOP');
+  await expectMoved(load, writer, target, 'a switchover without a leader');
+  await signal([writer], 'CONT');
+  await third.boot();
+  expect((await endMoved(cluster, 'without a leader', load)).writer).toBe(target);
+}, 400_000);
+
+it('an old primary repairs itself while Orchestrator hangs', async () => {
+  const { writer, target, third } = await castOf(cluster);
+  const load = await startLoad(cluster);
+  await signal(cluster.hosts, 'STOP');
+  // From here on its commits reach no replica, so it has errant transactions.
+  await cluster.bed.partition([writer.name], [target.name, third.name]);
+  await load.untilAcknowledged(Date.now(), [target, third]);
+  await cluster.bed.heal();
+  await untilStreams(writer, await primaryHostOf([target, third]));
+  expect(await writer.run(['ls', '/var/lib/hostkeel/unacknowledged'])).toMatch(/\.sql$/m);
+  await signal(cluster.hosts, 'CONT');
+  await endMoved(cluster, 'repaired without Orchestrator', load);
+}, 500_000);
