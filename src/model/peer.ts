@@ -72,6 +72,7 @@ export interface Reasons {
     readonly outcome: string;
     readonly found: string;
     readonly because: string;
+    readonly remedy?: string;
   }[];
   /** Why the newest cycle did not finish. */
   readonly failure?: string;
@@ -161,6 +162,8 @@ export interface PeerAnswer {
   readonly because?: string;
   /** Its host is up, and no agent listens there. */
   readonly isRefused?: true;
+  /** Its host does not answer either. */
+  readonly unreachable?: true;
 }
 
 /** A peer's status, however old. Undefined if it did not answer. */

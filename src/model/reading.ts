@@ -15,7 +15,7 @@ export interface Unknown<T> {
   readonly denied?: true;
   /** The source answered with something that cannot be used, so waiting does not help. */
   readonly invalid?: true;
-  /** With `invalid`: what makes it usable. */
+  /** The source's own remedy for its error. */
   readonly remedy?: string;
   readonly lastGood?: Known<T>;
 }

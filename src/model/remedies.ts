@@ -16,5 +16,8 @@ export const docPage = (name: string): string => `${docsBeside(import.meta.dirna
  */
 export const startAgent = 'agent config validate && systemctl start --no-block hostkeel';
 
+/** For what ends without a person. */
+export const noAction = 'agent status --watch # no action is needed';
+
 /** Unlike `systemctl reload`, it leaves a unit that still starts as it is, so units ordered after it go on waiting. */
 export const reloadAgent = 'systemctl kill --kill-who=main --signal=HUP hostkeel';

@@ -19,6 +19,8 @@ export interface Verdict {
   readonly expected: string;
   readonly found: string;
   readonly because: string;
+  /** What ends this finding, where that depends on what was found. */
+  readonly remedy?: string;
   /** What a pass does not prove: one line. */
   readonly doesNotProve: string;
   readonly durationMs: number;

@@ -81,6 +81,10 @@ const [maxReasons, maxReasonLength] = [20, 2_000];
 const cut = (text: string): string =>
   text.length > maxReasonLength ? `${text.slice(0, maxReasonLength)}…` : text;
 
+/** Half a command must not be typed. */
+const whole = (remedy: string | undefined) =>
+  remedy !== undefined && remedy.length <= maxReasonLength && { remedy };
+
 export const reasonsOf = ({
   latest,
   failure,
@@ -95,18 +99,18 @@ export const reasonsOf = ({
       .map(({ name, reason, remedy }) => ({
         name,
         reason: cut(reason),
-        // Half a command must not be typed.
-        ...(remedy !== undefined && remedy.length <= maxReasonLength && { remedy }),
+        ...whole(remedy),
       })),
     verdicts: (latest?.verdicts ?? [])
       .filter(({ outcome }) => outcome === 'fail' || outcome === 'degraded')
       .slice(0, maxReasons)
-      .map(({ service, check, outcome, found, because }) => ({
+      .map(({ service, check, outcome, found, because, remedy }) => ({
         service,
         check,
         outcome,
         found: cut(found),
         because: cut(because),
+        ...whole(remedy),
       })),
     ...(failure !== undefined && { failure: cut(failure) }),
     ...(unfenced !== undefined && { unfenced: cut(unfenced) }),

@@ -76,7 +76,8 @@ export class Cached<T> {
       const isInvalid = error instanceof ProviderError && error.fault === 'invalid';
       return {
         ...unknown(messageOf(error), this.#good),
-        ...(isInvalid && { invalid: true, remedy: error.remedy }),
+        ...(isInvalid && { invalid: true }),
+        ...(error instanceof ProviderError && { remedy: error.remedy }),
       };
     }
   }

@@ -145,7 +145,13 @@ export const createHttpPeers = ({ http, port, asker = newAsker() }: HttpPeersOpt
       if (isUnreachable(error)) unanswered.set(instance, (unanswered.get(instance) ?? 0) + 1);
       else unanswered.delete(instance);
       const isRefused = codeOf(error) === 'ECONNREFUSED';
-      return { instance, address, because: error.message, ...(isRefused && { isRefused }) };
+      return {
+        instance,
+        address,
+        because: error.message,
+        ...(isRefused && { isRefused }),
+        ...(isUnreachable(error) && { unreachable: true }),
+      };
     }
   };
   const askBriefly = async (question: Question, ctx: CallContext): Promise<PeerAnswer> => {
@@ -161,7 +167,12 @@ export const createHttpPeers = ({ http, port, asker = newAsker() }: HttpPeersOpt
       return await withDeadline({ ...ctx, deadlineMs: Math.min(ctx.deadlineMs, waitMs) }, () => asked);
     } catch (error) {
       if (!(error instanceof DeadlineExceeded)) throw error;
-      return { instance, address, because: `its agent is unreachable: ${error.message}` };
+      return {
+        instance,
+        address,
+        because: 'its agent is unreachable: it has not answered in time',
+        unreachable: true,
+      };
     }
   };
   return {

@@ -63,7 +63,11 @@ const shown: { readonly [K in 'about' | 'reasons' | 'serving']: Check } = {
     Array.isArray(v.stages) &&
     v.stages.every((stage) => hasTexts(stage, 'name', 'reason') && isAbsentOr(isText)(stage.remedy)) &&
     Array.isArray(v.verdicts) &&
-    v.verdicts.every((verdict) => hasTexts(verdict, 'service', 'check', 'outcome', 'found', 'because')),
+    v.verdicts.every(
+      (verdict) =>
+        hasTexts(verdict, 'service', 'check', 'outcome', 'found', 'because') &&
+        isAbsentOr(isText)(verdict.remedy),
+    ),
   serving: (v) =>
     isFields(v) &&
     typeof v.primary === 'boolean' &&

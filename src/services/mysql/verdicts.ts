@@ -8,7 +8,7 @@ import { maxLagSeconds } from '../../model/verdict.ts';
 import { type CheckVerdict, defineCheck, unitStateVerdict } from '../common/check-verdict.ts';
 import type { RecordedRole } from '../common/replication/recorded-role.ts';
 import { lagMeasure } from '../common/verdicts.ts';
-import { type BypassRules, evaluateBypass } from './contents/bypass.ts';
+import { type BypassRules, evaluateBypass, whereToWrite, withSql } from './contents/bypass.ts';
 import { bootDropIn } from './desired/boot-files.ts';
 import type { Dialect } from './dialect/dialect.ts';
 import type { DatadirState, ReplicationState, ServerState } from './observed.ts';
@@ -149,18 +149,10 @@ export const errantVerdict = (
   if (errant.length === 0) return say('pass', 'none', "compared with the primary's last report");
   const found = errant.join(', ');
   if (server.value.replication?.io !== 'running' || server.value.replication.sql !== 'running')
-    return say(
-      'fail',
-      found,
-      'the primary does not have it, and replication does not run: agent explain says what to do',
-    );
+    return say('fail', found, 'the primary does not have it, and replication does not run');
   // A transaction just received may be newer than the primary's status. But a writable primary has all that others wrote.
   return isWritable
-    ? say(
-        'fail',
-        found,
-        'the primary does not have it, and it originated elsewhere: agent explain says what to do',
-      )
+    ? say('fail', found, 'the primary does not have it, and it originated elsewhere')
     : say('unknown', found, 'it may have come from the primary since its last report');
 };
 
@@ -188,7 +180,8 @@ export const readOnlyVerdict = (
       role.kind === 'replica' ? `another server holds epoch ${role.epoch}` : role.because,
     );
   const whole = superReadOnly !== false && bypass?.counts !== true;
-  return say(whole ? 'pass' : 'degraded', found, bypass?.because ?? 'the record says so');
+  const verdict = say(whole ? 'pass' : 'degraded', found, bypass?.because ?? 'the record says so');
+  return withSql(verdict, bypass?.revoke === undefined ? [] : [bypass.revoke], whereToWrite(server.value));
 };
 
 export const settingsVerdict = (server: Reading<ServerState>): CheckVerdict => {

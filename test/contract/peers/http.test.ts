@@ -141,7 +141,10 @@ describe('Peers: http, an answer that is not to be believed', () => {
     const round = () => timed(() => h.peers.ask([peer], bundle, { wake: false }, within(800)));
     expect((await round()).value[0]?.because).toMatch(/no answer within 800 ms$/);
     const { value, ms } = await round();
-    expect(value[0]?.because).toBe('its agent is unreachable: no answer within 300 ms');
+    expect(value[0]).toMatchObject({
+      because: 'its agent is unreachable: it has not answered in time',
+      unreachable: true,
+    });
     expect(ms).toBeLessThan(700);
     up = true;
     expect((await round()).value[0]?.status?.instance).toBe('i-1');

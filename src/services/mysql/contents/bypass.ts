@@ -2,7 +2,9 @@
 
 import type { BaseFacts, ProfileInput } from '../../../engine/profile/profile.ts';
 import { isNewCluster } from '../../../failover/lossless/origin.ts';
+import { shellWord } from '../../../lib/shell.ts';
 import { lastKnown } from '../../../model/reading.ts';
+import type { CheckVerdict } from '../../common/check-verdict.ts';
 import { ownUsers } from '../accounts/wanted.ts';
 import type { Observed, ServerState } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
@@ -36,7 +38,7 @@ export const bypassRules = (
 export const evaluateBypass = (
   server: ServerState,
   { isAllowed, isNew, roles }: BypassRules = { isAllowed: false, isNew: false, roles: [] },
-): { readonly counts: boolean; readonly because: string } | undefined => {
+): { readonly counts: boolean; readonly because: string; readonly revoke?: string } | undefined => {
   const isMysql = server.superReadOnly !== undefined;
   const names = [...server.bypass, ...roles.map(({ user }) => `those with the role ${user}`)];
   // super_read_only stops every account. Older clusters keep the outcome that they had.
@@ -47,9 +49,16 @@ export const evaluateBypass = (
   return {
     counts: isNew || server.bypass.length > 0,
     because: `${found}. Sessions keep a privilege until they reconnect. ${whereToWrite(server)}: ${revoke}`,
+    revoke,
   };
 };
 
 /** Where a remedy's SQL is to run. A standby's own transaction would hold up its cutover. */
 export const whereToWrite = (server: Pick<ServerState, 'standby'> | undefined): string =>
   server?.standby === undefined ? 'On the primary' : 'On the source, or on the primary after the cutover';
+
+/** Adds the statements as a command to type, if the verdict is a problem. */
+export const withSql = (verdict: CheckVerdict, statements: readonly string[], where: string): CheckVerdict =>
+  verdict.outcome === 'pass' || statements.length === 0
+    ? verdict
+    : { ...verdict, remedy: `agent sql -e ${shellWord(statements.join('; '))} # ${where.toLowerCase()}` };

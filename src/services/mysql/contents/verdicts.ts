@@ -7,7 +7,7 @@ import { docPage } from '../../../model/remedies.ts';
 import { type CheckVerdict, defineCheck } from '../../common/check-verdict.ts';
 import type { RecordedRole } from '../../common/replication/recorded-role.ts';
 import type { Observed } from '../observed.ts';
-import { whereToWrite } from './bypass.ts';
+import { whereToWrite, withSql } from './bypass.ts';
 import { alterEvent, isMeantToRun } from './events.ts';
 import { qualified } from './names.ts';
 import type { Contents, SomeTables, TableName } from './observed.ts';
@@ -31,6 +31,10 @@ const tablesVerdict = ({ tables }: Contents, weight: Weight, where: string): Che
   if (tables === undefined) return say('pass', 'not scanned yet', 'the scan of all tables has not ended');
   const { nonTransactional, keyless } = tables;
   const [found, because] = [[] as string[], [] as string[]];
+  // InnoDB refuses the row formats of the other engines.
+  const alter = nonTransactional.first.map(
+    (table) => `ALTER TABLE ${qualified(table)} ENGINE=InnoDB ROW_FORMAT=DYNAMIC`,
+  );
   if (keyless.count > 0) {
     found.push(`no primary key: ${tableList(keyless, qualified)}`);
     because.push(
@@ -41,16 +45,13 @@ const tablesVerdict = ({ tables }: Contents, weight: Weight, where: string): Che
     found.unshift(
       `not transactional: ${tableList(nonTransactional, (table) => `${qualified(table)} (${table.engine})`)}`,
     );
-    // InnoDB refuses the row formats of the other engines.
-    const alter = nonTransactional.first.map(
-      (table) => `ALTER TABLE ${qualified(table)} ENGINE=InnoDB ROW_FORMAT=DYNAMIC`,
-    );
     because.push(
       `a restart empties a MEMORY table, and a crash can leave other such tables different on each server; replication then stops. ${where}: ${alter.join('; ')}`,
     );
   }
   if (found.length === 0) return say('pass', 'all are', 'the server was asked');
-  return say(nonTransactional.count > 0 ? weight : 'pass', found.join('; '), because.join('; '));
+  const verdict = say(nonTransactional.count > 0 ? weight : 'pass', found.join('; '), because.join('; '));
+  return withSql(verdict, alter, where);
 };
 
 /** How many events are named. */
@@ -66,11 +67,13 @@ const eventsVerdict = ({ events, scheduler }: Contents, isPrimary: boolean, weig
   const unknown = events.all.filter((event) => event.enabled === undefined && isMeantToRun(event) !== false);
   if (unknown.length > 0 && !events.isSearching) {
     const first = unknown.slice(0, shown);
-    return say(
+    const enable = first.map((event) => alterEvent(event, true));
+    const verdict = say(
       weight,
       `not running: ${listed(first.map(qualified), unknown.length)}`,
-      `they came by replication, which does not carry their enabled status. Enable each, or write DISABLE instead: ${first.map((event) => alterEvent(event, true)).join('; ')}`,
+      `they came by replication, which does not carry their enabled status. Enable each, or write DISABLE instead: ${enable.join('; ')}`,
     );
+    return withSql(verdict, enable, 'On the primary');
   }
   const found = `${events.all.filter(({ enabled }) => enabled).length} of ${events.all.length} enabled, the scheduler is ${scheduler.state}`;
   if (scheduler.isWanted) {

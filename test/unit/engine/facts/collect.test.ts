@@ -214,7 +214,11 @@ describe('a query that fails', () => {
     const world = collecting();
     world.secrets.trouble = 'denied';
     const seen = await base(world);
-    expect(seen.secrets).toEqual({ kind: 'unknown', because: 'secretsmanager:GetSecretValue: denied' });
+    expect(seen.secrets).toEqual({
+      kind: 'unknown',
+      because: 'secretsmanager:GetSecretValue: denied',
+      remedy: 'allow secretsmanager:GetSecretValue',
+    });
     expect(seen.peers.map((p) => p.because)).toEqual([
       'the peer key has not been read yet',
       'the peer key has not been read yet',

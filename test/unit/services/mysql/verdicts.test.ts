@@ -87,7 +87,7 @@ describe('a verdict', () => {
       judge.errantVerdict(seen({ ...ahead, replication: replicating() }), replica, '0-1-8', mariadb).outcome,
     ).toBe('unknown');
     expect(brief(judge.errantVerdict(seen(ahead), replica, '0-1-8', mariadb))).toBe(
-      'fail: 0-1-9 (the primary does not have it, and replication does not run: agent explain says what to do)',
+      'fail: 0-1-9 (the primary does not have it, and replication does not run)',
     );
   });
 

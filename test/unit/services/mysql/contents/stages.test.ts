@@ -153,6 +153,7 @@ describe('accounts that read_only does not stop', () => {
     expect(evaluateBypass(by.server(), { ...rules, roles })).toEqual({
       counts: false,
       because: expect.stringMatching(/FROM `PUBLIC`$/),
+      revoke: 'REVOKE READ_ONLY ADMIN ON *.* FROM `PUBLIC`',
     });
     expect(evaluateBypass(by.server(), { ...rules, roles, isNew: true })?.counts).toBe(true);
     expect(evaluateBypass(direct, rules)?.counts).toBe(true);
