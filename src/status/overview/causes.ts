@@ -30,6 +30,8 @@ export type Cause =
 export interface Finding extends Problem {
   /** The check or the stage that reports it. */
   readonly source?: { readonly service: string; readonly check?: FailingCheck; readonly stage?: string };
+  /** The stages of its host that would end it, the likeliest first. */
+  readonly stages?: readonly string[];
   /** The causes that this problem stands for. */
   readonly is?: readonly Cause[];
   /** The causes that would explain it, the likeliest first. */

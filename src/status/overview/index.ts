@@ -25,6 +25,7 @@ import { maintenanceOf, maintenanceRemark } from './maintenance.ts';
 import { type HostProblem, hostProblemsOf, quorumProblems, stateOf } from './problems.ts';
 import { evaluatePulsar } from './pulsar/index.ts';
 import { pulsarProfiles } from './pulsar/servers.ts';
+import { withWaits } from './remedies.ts';
 import { evaluateReplicated } from './replicated.ts';
 import { evaluateServices, type ServiceEvaluation } from './services.ts';
 import { zonesOf, zoneWarnings } from './zones.ts';
@@ -110,7 +111,7 @@ const environmentProblems = ({ facts }: OverviewInput, hosts: readonly Host[]): 
         ? [
             degraded(
               `this host cannot read ${what}: ${reading.because}`,
-              'agent doctor',
+              reading.remedy ?? 'agent doctor',
               ...(reading === facts.roles ? (['role store'] as const) : []),
             ),
           ]
@@ -207,7 +208,7 @@ const aloneOverview = (
             {
               severity: 'degraded',
               because: `${what} cannot be read: ${reading.because}`,
-              remedy: 'agent doctor',
+              remedy: reading.remedy ?? 'agent doctor',
             },
           ]
         : [],
@@ -254,13 +255,14 @@ export const overviewOf = (input: OverviewInput): Overview => {
   const names = Object.fromEntries(hosts.map(({ member, name }) => [member.id, name]));
   const evaluation = evaluateCluster(input, hosts);
   const seen = hosts.map((host) => ({ host, hostProblems: shownProblemsOf(host, input, evaluation) }));
-  const found: readonly Finding[] = [
+  const all: readonly Finding[] = [
     ...seen.flatMap(({ hostProblems }) => hostProblems),
     ...evaluation.problems,
     ...local,
     ...quorumProblems(hosts, input.details),
     ...environmentProblems(input, hosts),
   ];
+  const found = withWaits(all, hosts, input.details);
   const findings = worstFirst(evaluation.arrange?.(found) ?? found);
   const problems = withCauses(findings).map((problem) => ({
     ...problem,

@@ -54,6 +54,8 @@ export interface Host {
   readonly status: PeerStatus | undefined;
   /** Why its agent does not answer. */
   readonly whyUnreachable: string;
+  /** Not even the host has answered. */
+  readonly isUnreachable?: boolean;
   /** What its services published, now or when the host last answered. */
   readonly services: PeerStatus['services'];
 }
@@ -126,6 +128,7 @@ export const hostsOf = (known: Known): readonly Host[] => {
       self: member.id === own.instance,
       status,
       whyUnreachable: answer?.because ?? other,
+      isUnreachable: answer?.unreachable === true,
       services: (status ?? remembered.get(member.id))?.services ?? {},
     };
   };
@@ -155,7 +158,7 @@ export const partsOf = (host: Host): readonly OverviewPart[] =>
     return { service, role, ...(version !== undefined && { version: shortVersion(version) }) };
   });
 
-/** `agent explain`, or `on orders-2: agent explain`. The host comes first: after the command it would be typed as arguments. */
+/** `agent resume`, or `on orders-2: agent resume`. The host comes first: after the command it would be typed as arguments. */
 export const onHost = (command: string, { self, name }: Pick<Host, 'self' | 'name'>): string =>
   self ? command : `on ${name}: ${command}`;
 

@@ -3,11 +3,12 @@
 import { serverReport } from '../../failover/role/server-report.ts';
 import type { OverviewMember, Problem } from '../../model/overview.ts';
 import type { FailingCheck, HealthSummary, PeerStatus, Reasons } from '../../model/peer.ts';
-import { docPage } from '../../model/remedies.ts';
+import { docPage, noAction } from '../../model/remedies.ts';
 import { staleAfterMs } from '../../model/report.ts';
 import { type Finding, on, type ProblemKind } from './causes.ts';
 import { lacksCopyTool } from './copy-tool.ts';
 import { type Host, type OwnDetails, onHost, problemOf, reasonsAt } from './input.ts';
+import { awaitedBy, goesOn, remedyOfCheck, runCycle } from './remedies.ts';
 
 /** A problem, and the few words for the host's row. */
 export interface HostProblem extends Finding {
@@ -49,13 +50,14 @@ const unreachableProblem = (host: Host): HostProblem => {
     );
   if (lifecycle === 'joining')
     return hostProblem(host, 'degraded', 'it is launching', because, 'wait until its agent has started');
-  return hostProblem(
-    host,
-    'fail',
-    'its agent does not answer',
-    host.whyUnreachable,
-    `${onHost('systemctl start --no-block hostkeel', host)} # if it runs, look at the network; replace a dead host`,
-  );
+  const { id } = host.member;
+  const reboot = /^i-[0-9a-f]+$/.test(id)
+    ? `aws ec2 reboot-instances --instance-ids ${id}`
+    : 'reboot that host';
+  const remedy = host.isUnreachable
+    ? `${reboot} # its host does not answer either; if that runs, repair the network instead`
+    : onHost('systemctl start --no-block hostkeel', host);
+  return hostProblem(host, 'fail', 'its agent does not answer', host.whyUnreachable, remedy);
 };
 
 /** Whether the agent answers, but has not finished a pass for longer than a failover takes. */
@@ -76,7 +78,7 @@ export const ofAgent = (
       'disk',
     ]);
   } else if (host.status !== undefined && about?.checkedMs !== undefined && isStuck(host.status)) {
-    const remedy = there('systemctl status hostkeel');
+    const remedy = there('systemctl restart --no-block hostkeel # if it lasts');
     cause('agent', hostProblem(host, 'degraded', 'its agent is busy or hangs', undefined, remedy));
   }
   if (about?.unfenced === true) {
@@ -96,11 +98,9 @@ export const ofAgent = (
       ),
     );
   if (about !== undefined && about.checkedMs === undefined && about.failing !== true)
-    found.push(
-      hostProblem(host, 'degraded', 'its agent is starting', undefined, there('agent status --watch')),
-    );
+    found.push(hostProblem(host, 'degraded', 'its agent is starting', undefined, noAction));
   if (about === undefined && host.status?.governor?.well !== true)
-    found.push(hostProblem(host, 'degraded', 'its agent has work left', undefined, there('agent status')));
+    found.push(hostProblem(host, 'degraded', 'its agent has work left', undefined, there(runCycle)));
   return found;
 };
 
@@ -111,12 +111,11 @@ const ofStages = (
 ): readonly HostProblem[] =>
   stages
     .filter((stage) => !lacksCopyTool(host, stage))
-    .map(({ name, result, waitsFor }) => {
-      const detail = reasons?.stages.find((stage) => stage.name === name);
-      const remedy = onHost(
-        detail?.remedy ?? (detail === undefined && !host.self ? 'agent status' : 'agent explain'),
-        host,
-      );
+    .map((stage) => {
+      const { name, result, waitsFor } = stage;
+      const detail = reasons?.stages.find((one) => one.name === name);
+      const command = detail?.remedy ?? (result === 'failed' ? `agent resume --retry ${name}` : undefined);
+      const remedy = command === undefined ? goesOn : onHost(command, host);
       // A service's stages are called `service` and `service/part`.
       const [service = name, part = ''] = name.split('/');
       const source = { service, stage: name };
@@ -128,19 +127,32 @@ const ofStages = (
       const note = waitsFor ? `waits for ${waitsFor}` : `${name} waits`;
       const because = `${name} ${detail?.reason ?? (waitsFor ? note : 'waits')}`;
       const waiting = { ...problemOf(host, 'degraded', because, remedy), note, source, waits: true } as const;
-      return linked(host, waiting, [], detail?.remedy ? [] : [`down ${service}`, `role ${service}`]);
+      const after = [...on([host.member.id], `down ${service}`, `role ${service}`), ...awaitedBy(stage)];
+      return { ...waiting, is: [], after: detail?.remedy ? [] : after };
     });
 
 export const nameOfCheck = ({ service, check }: Pick<FailingCheck, 'service' | 'check'>): string =>
   `${service}/${check}`;
 
+/** A newer poll may have found what the last cycle did not. */
+const verdictOf = (check: FailingCheck, reasons: Reasons | undefined) =>
+  reasons?.verdicts.find((one) => nameOfCheck(one) === nameOfCheck(check) && one.outcome === check.outcome);
+
 export const detailOf = (check: FailingCheck, reasons: Reasons | undefined): string | undefined => {
-  const verdict = reasons?.verdicts.find((v) => nameOfCheck(v) === nameOfCheck(check));
-  // A newer poll may have found what the last cycle did not.
-  return verdict?.outcome === check.outcome ? `${verdict.found} (${verdict.because})` : undefined;
+  const verdict = verdictOf(check, reasons);
+  return verdict && `${verdict.found} (${verdict.because})`;
 };
 
-/** A database server's warnings. Each check prints the SQL that fixes it. */
+const remedyOf = (check: FailingCheck, host: Host, reasons: Reasons | undefined): string => {
+  const verdict = verdictOf(check, reasons);
+  const remedy = remedyOfCheck(check, verdict);
+  // A replica's accounts are corrected on the primary, which that remedy says itself.
+  return remedy === noAction || (verdict?.remedy && check.check === 'read-only')
+    ? remedy
+    : onHost(remedy, host);
+};
+
+/** A database server's warnings. */
 const warnings: ReadonlyMap<string, string> = new Map([
   ['tables', 'it has tables that replication cannot keep equal'],
   ['events', 'it has scheduled events that do not run'],
@@ -210,13 +222,12 @@ export const hostProblemsOf = (
     .filter((check) => !isClusterWide(check))
     .map((check) => {
       const warning = warningOf(host, check);
-      const remedy = `${onHost(`agent check ${check.service}`, host)}${warning ? ' # it prints what to type' : ''}`;
       const found = hostProblem(
         host,
         severityOf(check),
         warning ?? noteOfCheck(check),
         detailOf(check, reasons),
-        remedy,
+        remedyOf(check, host, reasons),
       );
       return linked(host, { ...found, source: { service: check.service, check } }, ...problemKindsOf(check));
     });
@@ -240,7 +251,7 @@ export const quorumProblems = (hosts: readonly Host[], details: OwnDetails): rea
           severity: severityOf(check),
           source: { service: check.service, check },
           because: `${noteOfCheck(check)}${where}${detail === undefined ? '' : `: ${detail}`}`,
-          remedy: onHost(`agent check ${check.service}`, host),
+          remedy: remedyOf(check, host, reasonsAt(host, details)),
           after: check.check === 'recoveries' ? ['cluster pause'] : on(all, ...clusterProblemKindsOf(check)),
         });
     }

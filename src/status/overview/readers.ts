@@ -2,6 +2,7 @@
 import { serviceReport } from '../../cluster/reports/service.ts';
 import { serverReport } from '../../failover/role/server-report.ts';
 import { showDuration } from '../../lib/quantity.ts';
+import { noAction } from '../../model/remedies.ts';
 import { findingOf } from './server-problems.ts';
 import type { Server } from './servers.ts';
 
@@ -11,7 +12,7 @@ const turning = (server: Server, service: string): Server => {
     state: 'catching up',
     severity: 'degraded',
     because: 'it applies what it received from the former primary, and then turns to the new one',
-    remedy: 'agent status --watch # no action is needed',
+    remedy: noAction,
     is: [`role ${service}`],
   } as const;
   return {

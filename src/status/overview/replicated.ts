@@ -116,7 +116,8 @@ const withoutPrimary = ({ facts }: OverviewInput, holder: string | undefined): C
           {
             severity: 'fail',
             because: 'there is no primary',
-            remedy: 'agent explain # as a last resort: agent promote --writer-gone',
+            remedy:
+              'agent promote --writer-gone --yes # on a replica, unless a failover ends this within a minute',
           } as const,
         ];
   return { serves: false, survives: false, sentence, problems };

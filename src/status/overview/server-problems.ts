@@ -2,10 +2,12 @@
 import { lacksData } from '../../failover/drill/acknowledgers.ts';
 import { serverReport } from '../../failover/role/server-report.ts';
 import type { Problem } from '../../model/overview.ts';
+import { noAction } from '../../model/remedies.ts';
 import { type Backlog, backlogOf } from './backlog.ts';
 import { type Cause, type Finding, on, type ProblemKind } from './causes.ts';
 import { type Host, type OverviewInput, onHost, problemOf, reasonsAt } from './input.ts';
 import { detailOf } from './problems.ts';
+import { runCycle } from './remedies.ts';
 
 export const publishedByHost = ({ status }: Host, service: string) => serverReport.anyAge(status, service);
 
@@ -21,23 +23,25 @@ interface ServerProblem extends Pick<Problem, 'severity' | 'because' | 'remedy'>
   readonly note?: string;
   readonly is?: readonly ProblemKind[];
   readonly after?: readonly Cause[];
+  readonly stages?: readonly string[];
 }
 
 export const findingOf = (
   host: Host,
-  { severity, because, remedy, is = [], after = [] }: ServerProblem,
+  { severity, because, remedy, is = [], after = [], stages = [] }: ServerProblem,
 ): Finding => ({
   ...problemOf(host, severity, because, remedy),
   is: on([host.member.id], 'server', ...is),
   after,
+  stages,
 });
 
-export const slow = (host: Host, service: string): Finding =>
+export const slow = (host: Host): Finding =>
   findingOf(host, {
     state: 'slow',
     severity: 'degraded',
     because: 'its server did not answer within half a second',
-    remedy: onHost(`agent check ${service}`, host),
+    remedy: 'agent status --watch # if it lasts, take load off that host, or use a larger instance',
   });
 
 export const full = (host: Host): ServerProblem => ({
@@ -54,7 +58,7 @@ const applying = ({ what, left }: Backlog, service: string): ServerProblem => ({
   note: left,
   severity: 'degraded',
   because: `it applies what it had received before the failover: ${what}`,
-  remedy: 'agent status --watch # no action is needed',
+  remedy: noAction,
   is: [`role ${service}`],
 });
 
@@ -62,7 +66,8 @@ export const down = (host: Host, service: string): ServerProblem => ({
   state: 'down',
   severity: 'fail',
   because: 'its server does not answer',
-  remedy: `${onHost('agent explain', host)} # the agent starts it by itself, or says here why not`,
+  remedy: onHost(runCycle, host),
+  stages: [service],
   is: ['absent', `down ${service}`, `role ${service}`],
   after: on([host.member.id], 'paused', 'disk', `stage ${service}`),
 });
@@ -72,7 +77,8 @@ export const misplaced = (host: Host, service: string, state: string, because: s
   state,
   severity: 'fail',
   because,
-  remedy: onHost('agent explain', host),
+  remedy: onHost(runCycle, host),
+  stages: [`${service}/role`, service],
   is: [`role ${service}`],
   after: on([host.member.id], 'disk', `stage ${service}/role`, 'agent'),
 });
@@ -80,18 +86,20 @@ export const misplaced = (host: Host, service: string, state: string, because: s
 /** A server that is receiving its data, and needs no operator. */
 export const filling = (host: Host, service: string): ServerProblem | undefined => {
   const { rejoins, rebuilds, passive } = serverReport.anyAge(host, service);
-  const problem = (
-    state: string,
-    because: string,
-    remedy = onHost('agent explain', host),
-  ): ServerProblem => ({ ...down(host, service), state, severity: 'degraded', because, remedy });
+  const problem = (state: string, because: string): ServerProblem => ({
+    ...down(host, service),
+    state,
+    severity: 'degraded',
+    because,
+    remedy: noAction,
+    stages: [service, `${service}/role`],
+  });
   if (rejoins)
     return problem(
       'rejoining',
       passive !== undefined
         ? 'it undoes the transactions of the former primary that no voter acknowledged, then replicates'
         : 'this former primary is rejoining: it undoes the transactions that no replica acknowledged, then replicates',
-      'agent status --watch # no action is needed',
     );
   if (rebuilds) return problem('rebuilding', 'it is being rebuilt');
   return lacksData(publishedByHost(host, service)) ? problem('joining', 'it waits for its data') : undefined;
@@ -121,15 +129,13 @@ const restartOf = (host: Host, service: string, { failover, database }: Overview
   // The poll of the server is current, while the published status may be a cycle old.
   const halted = host.status?.serving?.halted ?? serverReport.anyAge(host, service).halted;
   const { client } = failover.settings;
-  if (halted === 'broken')
-    return `${onHost('agent rebuild --yes', host)} # agent explain shows the error, if you would rather fix that`;
+  if (halted === 'broken') return onHost('agent rebuild --yes', host);
   if (database?.protocol === 'postgresql')
     return onHost(
-      halted === 'stopped' ? "agent sql -e 'SELECT pg_catalog.pg_wal_replay_resume()'" : 'agent explain',
+      halted === 'stopped' ? "agent sql -e 'SELECT pg_catalog.pg_wal_replay_resume()'" : runCycle,
       host,
     );
-  if (halted === 'stopped' && client !== undefined) return onHost(`${client} 'START REPLICA'`, host);
-  return `${onHost('agent explain', host)} # if a person stopped it, run START REPLICA in SQL there`;
+  return onHost(halted === 'stopped' ? `${client ?? 'agent sql -e'} 'START REPLICA'` : runCycle, host);
 };
 
 /** A failover stops the replicas. On MariaDB, starting one then deletes what it has received and not applied. */

@@ -2,7 +2,7 @@
 import type { OverviewMember } from '../../model/overview.ts';
 import { maxLagSeconds } from '../../model/verdict.ts';
 import type { Finding } from './causes.ts';
-import { type Host, type OverviewInput, onHost, partsOf } from './input.ts';
+import { type Host, type OverviewInput, partsOf } from './input.ts';
 import {
   down,
   errant,
@@ -62,7 +62,7 @@ export const primaryOf = (host: Host, service: string): Server => {
       row: { ...row, state: sourceOf(host, service) ? 'standby' : 'writable' },
     };
   if (status.serving?.silent === 'slow')
-    return { ...server, row: { ...row, state: 'slow' }, problems: [slow(host, service)] };
+    return { ...server, row: { ...row, state: 'slow' }, problems: [slow(host)] };
   const why = lease === 'lost' ? 'it has lost its lease, and is read-only' : 'the primary is read-only';
   const problem = isDown(host, service) ? down(host, service) : misplaced(host, service, 'read-only', why);
   return { ...server, row: { ...row, state: problem.state }, problems: [findingOf(host, problem)] };
@@ -108,8 +108,9 @@ export const replicaOf = (
   }
   const lags = lagSeconds > maxLagSeconds + (publishedByHost(host, service).delaySeconds ?? 0);
   const state = lags ? 'lagging' : 'streaming';
-  const [because, remedy] = [`it is ${lagSeconds} s behind`, onHost(`agent check ${service}`, host)];
-  const late = host.status.serving?.silent === 'slow' ? [slow(host, service)] : [];
+  const because = `it is ${lagSeconds} s behind`;
+  const remedy = 'agent status --watch # if the lag grows, end long queries there, or use a larger instance';
+  const late = host.status.serving?.silent === 'slow' ? [slow(host)] : [];
   return {
     host,
     serves: true,

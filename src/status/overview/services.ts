@@ -6,6 +6,7 @@ import { awaitedStage, type StageResult } from '../../model/plan.ts';
 import { earlyEndHint, forgetAfterMs } from '../../model/program.ts';
 import { isStarting, type UnitState } from '../../model/units.ts';
 import type { Verdict } from '../../model/verdict.ts';
+import { goesOn, remedyOfCheck, runCycle } from './remedies.ts';
 import { roughly } from './service-table.ts';
 
 export interface SeenService {
@@ -103,28 +104,24 @@ const ofWait = (
     .map(({ service }) => service);
   const isBehind = others.length > 0 && !others.includes(name);
   const waitsFor = [...new Set(isBehind ? others : stage.waitingFor)].join(', ');
-  const wait = unhealthy(
-    'waiting',
-    'degraded',
-    `${stage.name} ${stage.reason}`,
-    stage.remedy ?? 'agent explain',
-  );
+  const wait = unhealthy('waiting', 'degraded', `${stage.name} ${stage.reason}`, stage.remedy ?? goesOn);
   const problems = isBehind ? [] : wait.problems;
   if (!isUp(state)) return { ...wait, problems, since: stage.waitingSince, ...(waitsFor && { waitsFor }) };
   const isOwn = stage.waitingFor.some((awaited) => awaited === name || awaited === state?.name);
   // A wait that began long after the start is for a service that had been up.
   const isRelapse = (stage.waitingSince ?? 0) - (state?.startedAt ?? 0) > forgetAfterMs;
   if (isOwn && isRelapse)
-    return unhealthy('failed', 'fail', `${stage.name} ${stage.reason}`, `agent check ${name}`);
+    return unhealthy('failed', 'fail', `${stage.name} ${stage.reason}`, `agent restart ${name}`);
   return { ...wait, problems, state: isOwn ? 'starting' : 'running' };
 };
 
 const ofChecks = (name: string, verdicts: readonly Verdict[]): ServiceCondition | undefined => {
-  const problems = verdicts.flatMap(({ check, outcome, found, because }): readonly Problem[] => {
+  const problems = verdicts.flatMap((verdict): readonly Problem[] => {
+    const { check, outcome, found, because } = verdict;
     if (outcome === 'pass') return [];
     const verb = { fail: 'fails', degraded: 'is degraded', unknown: 'could not be run' }[outcome];
     const text = `check ${name}/${check} ${verb}: ${found} (${because})`;
-    return [{ severity: outcome, because: text, remedy: `agent check ${name}` }];
+    return [{ severity: outcome, because: text, remedy: remedyOfCheck(verdict, verdict) }];
   });
   const health = (['fail', 'degraded', 'unknown'] as const).find((one) =>
     problems.some((p) => p.severity === one),
@@ -142,7 +139,10 @@ const serviceConditionOf = (
   const unitProblem = state && ofUnit(service, state, input);
   const failed = stages.find(({ result }) => result === 'failed');
   if (failed !== undefined) {
-    const [because, remedy] = [`${failed.name} failed: ${failed.reason}`, failed.remedy ?? 'agent explain'];
+    const [because, remedy] = [
+      `${failed.name} failed: ${failed.reason}`,
+      failed.remedy ?? `agent resume --retry ${failed.name}`,
+    ];
     const runs = isUp(state) && unitProblem === undefined && ofChecks(name, verdicts)?.health !== 'fail';
     return runs
       ? unhealthy('running', 'degraded', because, remedy)
@@ -163,7 +163,7 @@ const serviceConditionOf = (
       'stopped',
       'fail',
       `${name} is not started: ${skipped.reason}`,
-      skipped.remedy ?? 'agent explain',
+      skipped.remedy ?? runCycle,
     );
   if (unitProblem !== undefined) return unitProblem;
   if (unit !== undefined && state === undefined)

@@ -202,7 +202,7 @@ const lossOf = (
       {
         severity: 'unknown',
         because: `the agents have not yet reported ${unreported.join(', nor ')}`,
-        remedy: 'agent status --watch # if it lasts: agent check on each host',
+        remedy: 'agent status --watch # they report it in their next cycle',
       },
     ],
   };

@@ -144,8 +144,8 @@ it("another host's status gives the reason and the remedy, and the network sees 
       .map(({ remedy }) => remedy)
       .toSorted(),
   ).toEqual([
-    'on orders-2: agent check mysql',
     'on orders-2: agent config validate',
+    'on orders-2: agent restart mysql',
     'on orders-2: agent resume --retry',
   ]);
   const older = await ask({ port }, 'GET', `/peer?nonce=${nonce}&look=yes`);

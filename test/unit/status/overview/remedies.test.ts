@@ -1,0 +1,122 @@
+/** Each problem of `agent status` has its cause and the command that ends it, not another command to look with. */
+import { describe, expect, it } from 'vitest';
+import type { Overview } from '../../../../src/model/overview.ts';
+import type { Reasons } from '../../../../src/model/peer.ts';
+import { known, unknown } from '../../../../src/model/reading.ts';
+import { groupsOf } from '../../../../src/status/overview/groups.ts';
+import { overviewOf } from '../../../../src/status/overview/index.ts';
+import * as by from '../../../support/builders/mysql.ts';
+import * as forced from '../../../support/overview/states.ts';
+
+const { overviewIn, ailing } = forced;
+
+/** The problems of the forecast and of durability. */
+const isForecast = (because: string): boolean => /failover|semi-sync/.test(because);
+
+const onlyLooking = (overview: Overview): readonly string[] =>
+  groupsOf(overview)
+    .filter(({ because, remedy }) => !isForecast(because) && /agent (check|explain|drill)\b/.test(remedy))
+    .filter(({ remedy }) => !remedy.endsWith('# the reason was not sent'))
+    .map(({ because, remedy }) => `${because} -> ${remedy}`);
+
+const { stopped, paused, errant, oldPrimary, rejoining, behind, empty, full, withoutRaft, serverDown } =
+  forced;
+const ailments = [
+  stopped,
+  paused,
+  errant,
+  oldPrimary,
+  rejoining,
+  behind,
+  empty,
+  full,
+  withoutRaft,
+  serverDown,
+];
+
+const withReasons = (host: forced.Forced, reasons: Partial<Reasons>): forced.Forced => ({
+  ...host,
+  status: { ...host.status, reasons: { stages: [], verdicts: [], ...reasons } },
+});
+
+describe('no remedy only looks', () => {
+  it('in any of the known states', () => {
+    expect(forced.overviews().flatMap(([, overview]) => onlyLooking(overview))).toEqual([]);
+  });
+
+  it('whatever ails any two hosts, and whichever host is asked', () => {
+    const pairs = ailments.flatMap((a) => [...ailments, 'silent' as const].map((b) => [a, b] as const));
+    const overviews = pairs.flatMap(([a, b]) =>
+      [
+        { 'i-1': a, 'i-3': b },
+        { 'i-2': a, 'i-3': b },
+      ].flatMap((hosts) => ['i-1', 'i-2'].map((self) => overviewIn({ self, hosts }))),
+    );
+    expect([...new Set(overviews.flatMap(onlyLooking))]).toEqual([]);
+  });
+
+  it('whichever check fails', () => {
+    const levels = ['process', 'listen', 'self', 'member', 'quorum', 'write'];
+    for (const check of levels.map((level) => ailing('any', 'fail', level))) {
+      const verdicts = [{ ...check, found: 'that', because: 'the cause' }];
+      const { problems } = overviewIn({
+        hosts: { 'i-2': withReasons({ about: { checks: [check] } }, { verdicts }) },
+      });
+      expect(problems).toMatchObject([
+        {
+          because: expect.stringContaining('the cause'),
+          remedy: expect.stringMatching(/agent (once|restart)/),
+        },
+      ]);
+    }
+  });
+});
+
+describe("the cause's own remedy is carried through", () => {
+  it("from another host's check", () => {
+    const check = ailing('tables', 'degraded', 'self');
+    const verdicts = [{ ...check, found: 'a', because: 'b', remedy: "agent sql -e 'ALTER TABLE a'" }];
+    const hosts = { 'i-1': withReasons({ about: { checks: [check] } }, { verdicts }) };
+    expect(groupsOf(overviewIn({ self: 'i-2', hosts }))).toMatchObject([
+      { remedy: "on orders-1: agent sql -e 'ALTER TABLE a'" },
+    ]);
+  });
+
+  it("from the stage that keeps another host's server down", () => {
+    const stages = [{ name: 'mysql', reason: 'waits until its volume is mounted', remedy: 'mount /data' }];
+    const [first] = groupsOf(overviewIn({ hosts: { 'i-3': withReasons(serverDown, { stages }) } }));
+    expect(first).toMatchObject({
+      because: 'orders-3: its server does not answer; mysql waits until its volume is mounted',
+      remedy: 'on orders-3: mount /data',
+    });
+  });
+
+  it('from the role store, for a primary that waits for it', () => {
+    const roles = {
+      ...unknown('SSM: denied', known(forced.recordIn(), by.now)),
+      remedy: 'allow ssm:GetParameters',
+    };
+    const primary: forced.Forced = {
+      status: { serving: { primary: false, replica: false } },
+      server: { readOnly: true },
+      about: { stages: [{ name: 'mysql/role', result: 'waiting', waitsFor: 'the role store' }] },
+    };
+    expect(groupsOf(overviewIn({ hosts: { 'i-1': primary }, facts: { roles } }))).toMatchObject([
+      { severity: 'fail', because: expect.stringContaining('SSM: denied'), remedy: roles.remedy },
+    ]);
+  });
+});
+
+it('a host that does not answer at all is not told to start its agent', () => {
+  const input = forced.inputIn({ hosts: { 'i-3': 'silent' } });
+  const peers = input.facts.peers.map((peer) =>
+    peer.status ? peer : { ...peer, unreachable: true as const },
+  );
+  const remedies = [input, { ...input, facts: { ...input.facts, peers } }].map(
+    (one) => groupsOf(overviewOf(one))[0]?.remedy.split(' #')[0],
+  );
+  expect(remedies).toEqual([
+    'on orders-3: systemctl start --no-block hostkeel',
+    'aws ec2 reboot-instances --instance-ids i-3',
+  ]);
+});
