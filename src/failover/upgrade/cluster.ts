@@ -35,6 +35,8 @@ export interface UpgradeCluster {
   readonly hosts: readonly UpgradeHost[];
   readonly primary: UpgradeHost;
   readonly epoch: number;
+  /** The epoch was claimed moments ago, so a replica may not have been repointed yet. */
+  readonly isYoung: boolean;
   /** The claims that were activated. */
   readonly history: readonly ClaimEntry[];
   /** Why no server may be stopped now. */
@@ -75,6 +77,8 @@ const hindranceOf = (facts: Facts): string | undefined => {
   return undefined;
 };
 
+const youngMs = 30_000;
+
 /** Undefined while no voter is the primary. */
 export const upgradeClusterOf = (
   facts: Facts,
@@ -113,7 +117,8 @@ export const upgradeClusterOf = (
   });
   const primary = hosts.find(({ instance }) => instance === top.holder.instance);
   const history = record.writers.filter(({ epoch }) => activationOf(record, epoch) !== undefined);
-  return primary && { hosts, primary, epoch: top.epoch, history, hindrance: hindranceOf(facts) };
+  const isYoung = Math.abs(facts.at.wall - Date.parse(top.at)) < youngMs;
+  return primary && { hosts, primary, epoch: top.epoch, isYoung, history, hindrance: hindranceOf(facts) };
 };
 
 /** Whether the new version has the writes. The record knows that even while the primary is down. */

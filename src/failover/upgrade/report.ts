@@ -14,14 +14,18 @@ const wayBackOf = (order: UpgradeOrder, { instance, replicates, problem }: Upgra
   return { instance, open: replicates, because };
 };
 
-const stateOf = (order: UpgradeOrder, { hosts }: UpgradeCluster, isKept: boolean): UpgradeReport['state'] => {
+const stateOf = (
+  order: UpgradeOrder,
+  { hosts, isYoung }: UpgradeCluster,
+  kept: UpgradeHost | undefined,
+): UpgradeReport['state'] => {
   if (order.ended) return order.goal === 'rollback' ? 'rolled-back' : 'finished';
   const isAtRest = hosts.every((host) =>
     host.version === undefined
       ? host.status?.state !== 'busy'
       : hasOrder(order, host) && host.status?.state === 'settled',
   );
-  return isKept && isAtRest ? 'kept' : 'running';
+  return kept !== undefined && isAtRest && (kept.replicates || !isYoung) ? 'kept' : 'running';
 };
 
 const activityOf = (order: UpgradeOrder | undefined, host: UpgradeHost) => {
@@ -44,7 +48,7 @@ export const upgradeReport = (order: UpgradeOrder | undefined, cluster: UpgradeC
   const kept = goal === 'upgrade' && !ended ? oldPrimaryOf(order, cluster) : undefined;
   return {
     ...report,
-    state: stateOf(order, cluster, kept !== undefined),
+    state: stateOf(order, cluster, kept),
     goal,
     from,
     to,

@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { serverReport } from '../../../src/failover/role/server-report.ts';
 import { decideSwitchover } from '../../../src/failover/switchover/decide.ts';
+import { upgradeClusterOf } from '../../../src/failover/upgrade/cluster.ts';
 import { savedOrder } from '../../../src/failover/upgrade/order.ts';
-import { upgradeSentence } from '../../../src/failover/upgrade/report.ts';
+import { upgradeReport, upgradeSentence } from '../../../src/failover/upgrade/report.ts';
 import { known } from '../../../src/model/reading.ts';
 import { decideSeed } from '../../../src/services/mysql/datadir/desired/seed.ts';
 import { donorReportOf } from '../../../src/services/mysql/datadir/report.ts';
@@ -107,6 +108,19 @@ describe('the old primary', () => {
     const passive = ({ hosts }: World) => hosts.flatMap(({ published }) => published['passive'] ?? []);
     expect(passive(kept())).toEqual(["it runs 10.11.6, an older series than the primary's 11.8.2"]);
     expect(passive(kept('10.11.9'))).toEqual([]);
+  });
+
+  it('is not reported as lost while the switchover has yet to repoint it', () => {
+    const world = kept();
+    world.hosts[0].applies = false;
+    const { id, published } = world.run(20).primary;
+    const stateAfter = (ms: number) => {
+      const wall = Date.parse(by.writerEntry(2, id).at) + ms;
+      const facts = { ...world.facts(world.primary), at: { ...by.now, wall } };
+      const cluster = upgradeClusterOf(facts, 'mysql', { instance: id, services: { mysql: published } });
+      return cluster && upgradeReport(savedOrder(facts, 'mysql'), cluster).state;
+    };
+    expect([stateAfter(5_000), stateAfter(30_000)]).toEqual(['running', 'kept']);
   });
 
   it('is no way back once it cannot apply, and no successor waits for its relay log', () => {
