@@ -25,9 +25,9 @@ import { maintenanceOf, maintenanceRemark } from './maintenance.ts';
 import { type HostProblem, hostProblemsOf, quorumProblems, stateOf } from './problems.ts';
 import { evaluatePulsar } from './pulsar/index.ts';
 import { pulsarProfiles } from './pulsar/servers.ts';
-import { withWaits } from './remedies.ts';
 import { evaluateReplicated } from './replicated.ts';
 import { evaluateServices, type ServiceEvaluation } from './services.ts';
+import { withWaits } from './waits.ts';
 import { zonesOf, zoneWarnings } from './zones.ts';
 
 /** Warns of a host whose loss is announced, or that the group retains after removing it. */

@@ -8,7 +8,8 @@ import { staleAfterMs } from '../../model/report.ts';
 import { type Finding, on, type ProblemKind } from './causes.ts';
 import { lacksCopyTool } from './copy-tool.ts';
 import { type Host, type OwnDetails, onHost, problemOf, reasonsAt } from './input.ts';
-import { awaitedBy, goesOn, remedyOfCheck, runCycle } from './remedies.ts';
+import { goesOn, remedyOfCheck, runCycle } from './remedies.ts';
+import { awaitedBy } from './waits.ts';
 
 /** A problem, and the few words for the host's row. */
 export interface HostProblem extends Finding {

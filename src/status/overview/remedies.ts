@@ -1,8 +1,6 @@
-/** Finds the remedy of a failing check or a waiting stage: its own if it has one, else the one for its kind. Pure. */
-import type { FailingCheck, HealthSummary, Reasons } from '../../model/peer.ts';
+/** Finds the remedy of a failing check: its own if it has one, else the one for its kind. Pure. */
+import type { FailingCheck, Reasons } from '../../model/peer.ts';
 import { noAction } from '../../model/remedies.ts';
-import { type Cause, type Finding, on } from './causes.ts';
-import { type Host, type OwnDetails, onHost, reasonsAt } from './input.ts';
 
 /** A cycle starts what is stopped, and puts a server in its role. */
 export const runCycle = 'agent once # its agent does the same in the next cycle';
@@ -47,43 +45,3 @@ export const remedyOfCheck = ({ service, check, level }: Checked, verdict: Reaso
   (verdict === undefined
     ? `agent check ${service} # the reason was not sent`
     : 'agent once # after you have corrected what the check has found');
-
-/** What would explain the wait: the role store, or a host that it waits for. */
-export const awaitedBy = ({ waitsFor = '' }: HealthSummary['stages'][number]): readonly Cause[] =>
-  waitsFor
-    .split(', ')
-    .flatMap((awaited) =>
-      awaited === 'the role store'
-        ? ['role store' as const]
-        : on(awaited.split(' ', 1), 'silent', 'paused', 'absent'),
-    );
-
-const waitOf = ({ status }: Host, reasons: Reasons | undefined, stages: readonly string[]) =>
-  stages.flatMap((name) => {
-    const stage = status?.about?.stages.find((one) => one.name === name && one.result === 'waiting');
-    return stage === undefined ? [] : [{ stage, detail: reasons?.stages.find((one) => one.name === name) }];
-  })[0];
-
-/**
- * Gives a server's problem the reason and the remedy of the stage that waits to end it. That wait is then no problem of its own.
- */
-export const withWaits = (
-  findings: readonly Finding[],
-  hosts: readonly Host[],
-  own: OwnDetails,
-): readonly Finding[] => {
-  const told: string[] = [];
-  const explained = findings.map((finding): Finding => {
-    const host = hosts.find(({ member }) => member.id === finding.instance);
-    const wait = host && waitOf(host, reasonsAt(host, own), finding.stages ?? []);
-    if (host === undefined || wait === undefined) return finding;
-    const { stage, detail } = wait;
-    const after = [...(finding.after ?? []), ...awaitedBy(stage)];
-    if (detail === undefined) return { ...finding, after };
-    told.push(`${host.member.id} ${stage.name}`);
-    const otherwise = [onHost(runCycle, host), noAction].includes(finding.remedy) ? goesOn : finding.remedy;
-    const remedy = detail.remedy === undefined ? otherwise : onHost(detail.remedy, host);
-    return { ...finding, because: `${finding.because}; ${stage.name} ${detail.reason}`, remedy, after };
-  });
-  return explained.filter(({ instance, source }) => !told.includes(`${instance} ${source?.stage}`));
-};
