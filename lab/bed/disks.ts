@@ -11,6 +11,7 @@ import {
   cutPower,
   deviceOf,
   fillVolume,
+  fillVolumeTo,
   freeVolume,
   mountVolume,
   resumeVolume,
@@ -100,7 +101,7 @@ export const diskAt = (disks: Disks, path: string): Disk => {
     path: top,
     slow: (bytesPerSecond) => limit(disks, volume, bytesPerSecond),
     stall: () => stallVolume(volume),
-    fill: () => fillVolume(volume),
+    fill: (freeRatio) => (freeRatio ? fillVolumeTo(volume, freeRatio) : fillVolume(volume)),
     mend: async () => {
       await limit(disks, volume);
       await resumeVolume(volume);

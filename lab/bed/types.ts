@@ -77,8 +77,8 @@ export interface Disk {
   slow(bytesPerSecond: number): Promise<void>;
   /** Every write waits. */
   stall(): Promise<void>;
-  /** No block is left. */
-  fill(): Promise<void>;
+  /** No block is left, or only this share of them. */
+  fill(freeRatio?: number): Promise<void>;
   /** Ends all three. */
   mend(): Promise<void>;
 }

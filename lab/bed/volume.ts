@@ -82,5 +82,13 @@ export const fillVolume = async (volume: string): Promise<void> => {
   }
 };
 
+/** Until only this share of it is free. */
+export const fillVolumeTo = async (volume: string, freeRatio: number): Promise<void> => {
+  const { bavail, blocks, bsize } = statfsSync(volume);
+  const bytes = Math.floor(bavail - blocks * freeRatio) * bsize;
+  mkdirSync(fillerOf(volume), { recursive: true });
+  if (bytes > 0) await must(['fallocate', `--length=${bytes}`, join(fillerOf(volume), `part-${bavail}`)]);
+};
+
 export const freeVolume = (volume: string): void =>
   rmSync(fillerOf(volume), { recursive: true, force: true });
