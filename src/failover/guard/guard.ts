@@ -180,6 +180,12 @@ export class Guard {
     const { clock, probe, prove, terms } = this.#deps;
     const asked = this.#target;
     if (asked === undefined || asked.until !== undefined || this.#fencer.running !== undefined) return;
+    // A voter that is asked counts the fence wait from then.
+    const objection = probe.stalled(asked);
+    if (objection !== undefined) {
+      this.#missing = objection;
+      return;
+    }
     const t0 = clock.now().mono;
     const renewal = await prove(asked);
     const target = this.#target;

@@ -121,6 +121,21 @@ describe('a guard whose server is stalled', () => {
     expect(guard.view).toMatchObject({ kind: 'held', epoch: 3 });
   });
 
+  it('asks no voter meanwhile, so that the fence wait counts from the last renewal', async () => {
+    let asked = 0;
+    const { guard, world } = guardIn({
+      prove: async () => {
+        asked += 1;
+        return { kind: 'proved', because: 'all voters' };
+      },
+    });
+    guard.checkLease();
+    await guard.renew();
+    world.stalled = late;
+    await guard.renew();
+    expect(asked).toBe(1);
+  });
+
   it('keeps renewing and checking the lease while a probe hangs', async () => {
     const stop = new AbortController();
     let hanging = 0;
