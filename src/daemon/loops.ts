@@ -1,6 +1,5 @@
 /** All that the daemon does again and again, by name. A loop that fails ends the daemon. */
-import type { ReplicaWatchDeps } from './replica-watch.ts';
-import { watchReplicas } from './replica-watch.ts';
+
 import type { StatusBoard } from '../engine/cycle/snapshot.ts';
 import type { Guard } from '../failover/guard/guard.ts';
 import type { Log } from '../model/log.ts';
@@ -8,17 +7,23 @@ import type { RunningAgent } from './agent.ts';
 import type { Alerts } from './alerts/alerts.ts';
 import type { DepartureDeps } from './departure.ts';
 import { watchDeparture } from './departure.ts';
+import type { DiskWatch } from './disk/watch.ts';
 import type { Loop } from './loop.ts';
 import type { Notices } from './operations/notices.ts';
 import type { TerminationSwitchover } from './operations/switchover-on-termination.ts';
 import type { Upgrade } from './operations/upgrade.ts';
 import type { PrimaryWatchDeps } from './primary-watch.ts';
 import { watchPrimary } from './primary-watch.ts';
+import type { ReplicaWatchDeps } from './replica-watch.ts';
+import { watchReplicas } from './replica-watch.ts';
 import type { VolumeWatch } from './volumes/watch.ts';
 
 type Loops = { readonly [name: string]: (signal: AbortSignal) => Promise<void> | undefined };
 
-export interface LoopParts extends DepartureDeps, Pick<PrimaryWatchDeps, 'proofs'>, Pick<ReplicaWatchDeps, 'peers' | 'serving'> {
+export interface LoopParts
+  extends DepartureDeps,
+    Pick<PrimaryWatchDeps, 'proofs'>,
+    Pick<ReplicaWatchDeps, 'peers' | 'serving'> {
   readonly log: Log;
   readonly agent: RunningAgent;
   readonly board: StatusBoard;
@@ -28,6 +33,7 @@ export interface LoopParts extends DepartureDeps, Pick<PrimaryWatchDeps, 'proofs
   readonly upgrade: Upgrade;
   readonly alerts: Alerts;
   readonly volumes?: VolumeWatch;
+  readonly disk: DiskWatch;
   readonly notices: Notices;
   readonly termination: TerminationSwitchover;
 }
@@ -69,6 +75,7 @@ export const runLoops = async (
       notifications: (until) => alerts.run(until),
       "the primary's silence": (until) => watchPrimary(parts, until),
       "the replicas' state": (until) => watchReplicas(parts, until),
+      "the server's disk": (until) => parts.disk.run(until),
       'growing volumes': (until) => volumes?.run(until),
       'departure from the group': (until) => watchDeparture(parts, until),
       "the cloud's notices": (until) =>

@@ -6,12 +6,14 @@ import type { OwnFacts } from '../engine/cycle/cycle-deps.ts';
 import { type Snapshot, StatusBoard } from '../engine/cycle/snapshot.ts';
 import type { ServicePorts } from '../engine/profile/profile.ts';
 import type { Guard, GuardDeps } from '../failover/guard/guard.ts';
+import type { ProberDeps } from '../failover/guard/write-probe.ts';
 import { epochsReport } from '../failover/history/epochs.ts';
 import type { JournaledEvent } from '../failover/hooks/inbox/journal.ts';
 import { InboxWatch } from '../failover/hooks/inbox/watch.ts';
 import type { Clock } from '../host/clock/port.ts';
 import { Wakeups } from '../host/clock/wakeups.ts';
 import type { StateHolder } from '../host/state/holder.ts';
+import type { DiskActivity } from '../host/volumes/port.ts';
 import type { Paths } from '../model/config.ts';
 import { defaultTerms } from '../model/lease.ts';
 import type { Log } from '../model/log.ts';
@@ -20,6 +22,7 @@ import { besideHealth } from '../status/reports/sentence.ts';
 import type { RunningAgent } from './agent.ts';
 import { Alerts } from './alerts/alerts.ts';
 import type { DepartureDeps } from './departure.ts';
+import { DiskWatch } from './disk/watch.ts';
 import { openListeners } from './http/listeners.ts';
 import type { Control } from './http/routes.ts';
 import { Loop, type LoopDeps } from './loop.ts';
@@ -72,7 +75,8 @@ export interface DaemonDeps {
   readonly peers: OverviewReaderDeps['peers'];
   /** What is missing from the setup that fences this host's server after the agent exits. */
   readonly missingCloser: () => Promise<string | undefined>;
-  readonly guard: (hooks: Pick<GuardDeps, 'wake' | 'keeps'>) => Guard;
+  readonly guard: (hooks: Pick<GuardDeps, 'wake' | 'keeps'> & Pick<ProberDeps, 'resigned'>) => Guard;
+  readonly activity: DiskActivity;
   readonly journal: () => Promise<readonly JournaledEvent[]>;
   readonly measure: RebuildDeps['measure'];
   readonly remove?: Control['remove'];
@@ -194,6 +198,7 @@ export const runDaemon = async (deps: DaemonDeps, signal: AbortSignal): Promise<
   const guard = deps.guard({
     wake: (because) => wakeups.wake(because),
     keeps: (keeps) => supervision.watch(keeps ? defaultTerms.noticeMs : undefined),
+    resigned: (epoch) => disk.objection(epoch),
   });
   const configuration = new Reloads({ ...deps, board, supervision, wakeups, signal });
   const readAgain = (): void => configuration.hangup();
@@ -204,8 +209,18 @@ export const runDaemon = async (deps: DaemonDeps, signal: AbortSignal): Promise<
   const notices = new Notices({ ...deps, wakeups });
   const controls = controlsOf(deps, board, wakeups, guard, notices);
   const upgrade = new Upgrade({ ...deps, wakeups, cycle: controls.cycle, switchover: controls.switchover });
+  const disk: DiskWatch = new DiskWatch({ ...deps, wakeups, switchover: controls.switchover });
   const switchesTo = () => controls.switchover.target;
-  const { view, overviews } = overviewViewOf({ ...deps, board, wakeups, image, guard, switchesTo, notices });
+  const { view, overviews } = overviewViewOf({
+    ...deps,
+    board,
+    wakeups,
+    image,
+    guard,
+    switchesTo,
+    notices,
+    disk,
+  });
   const termination = new TerminationSwitchover({
     clock,
     log,
@@ -240,7 +255,20 @@ export const runDaemon = async (deps: DaemonDeps, signal: AbortSignal): Promise<
     inbox,
   });
   const ticks = (until: AbortSignal) => keepTicking(supervision, paths.runtime, readAgain, until);
-  const parts = { ...deps, board, wakeups, cycles, guard, ticks, upgrade, alerts, notices, termination, serving: view.serving };
+  const parts = {
+    ...deps,
+    board,
+    wakeups,
+    cycles,
+    guard,
+    ticks,
+    upgrade,
+    alerts,
+    notices,
+    termination,
+    disk,
+    serving: view.serving,
+  };
   try {
     await runLoops(parts, signal, () => supervision.stopping());
   } finally {

@@ -18,6 +18,7 @@ import { tmpfsLease } from '../../host/lease/tmpfs.ts';
 import { lockAgent } from '../../host/lock/agent.ts';
 import { notifier } from '../../host/native/notify.ts';
 import { measure } from '../../host/processes/size.ts';
+import { linuxDiskActivity } from '../../host/volumes/activity.ts';
 import type { Log } from '../../model/log.ts';
 import { createPeers } from '../../providers/peers/index.ts';
 import { cycleSentence } from '../../status/reports/sentence.ts';
@@ -79,6 +80,7 @@ const act = async (ctx: CommandContext, log: Log): Promise<void> => {
         missingCloser: fenceUnitCheck(adapters.units, adapters.clock, ctx.env),
         peers: (config) => createPeers(config, adapters),
         guard: guardOf(opened, log, { runtime: ctx.paths.runtime, environment: ctx.env }),
+        activity: linuxDiskActivity(),
         journal,
         measure: (directory) => measure(directory, ctx.signal),
         remove: async (request) => {

@@ -19,9 +19,10 @@ const forOwnCluster =
     return other === undefined ? route(view, query) : { status: 503, body: `not of that ${other}\n` };
   };
 
+/** A primary whose commits hang keeps its 200: it still answers reads, and no other host could take its clients. */
 const primary = async (view: OwnView, query: URLSearchParams): Promise<Answer> =>
   (await view.serving()).primary && (query.get('connections') !== 'new' || view.admits?.() !== false)
-    ? { status: 200, body: 'primary\n' }
+    ? { status: 200, body: view.commitsHang?.() ? 'commits hang\n' : 'primary\n' }
     : { status: 503, body: 'not primary\n' };
 
 /** Parses `?lag=` into seconds; undefined if it is invalid. A typo at a load balancer must not send readers to a stale replica. */

@@ -28,6 +28,8 @@ export interface OwnView {
   ownStatus(): PeerStatus | undefined;
   /** Whether this host is the primary or a replica, read within the last 0.5 s. */
   serving(): Promise<Serving>;
+  /** Whether the primary's commits have hung for some seconds. */
+  commitsHang?(): boolean;
   /** False while a switchover is about to disconnect the primary's clients. */
   admits?(): boolean;
   belongsTo?(): { readonly cluster: string | undefined; readonly group: string | undefined };

@@ -12,6 +12,7 @@ import { lastKnown } from '../../model/reading.ts';
 import type { SecretBundle } from '../../model/secret.ts';
 import type { Serving } from '../../model/verdict.ts';
 import type { RunningAgent } from '../agent.ts';
+import type { DiskWatch } from '../disk/watch.ts';
 import type { OwnView, PeerKey } from '../http/view-port.ts';
 import { Admission } from '../operations/admission.ts';
 import type { Notices } from '../operations/notices.ts';
@@ -41,6 +42,7 @@ export interface ViewDeps {
   /** Lets peers see a shutdown at once, without waiting for the next pass. */
   readonly notices?: Pick<Notices, 'current'>;
   readonly volumes?: Pick<VolumeWatch, 'statuses'>;
+  readonly disk?: Pick<DiskWatch, 'amend' | 'hang'>;
   /** The instance that this agent's switchover is making the primary. */
   readonly switchesTo?: () => string | undefined;
 }
@@ -129,6 +131,7 @@ export const viewOf = (deps: ViewDeps): OwnView => {
           ...peerStatus,
           ...(deps.notices?.current && { notice: deps.notices.current }),
           ...(deps.volumes?.statuses && { volumes: deps.volumes.statuses }),
+          ...(deps.disk && { services: deps.disk.amend(peerStatus.services) }),
           ...appliedKeys(deps.board),
           ageMs: ageOf(deps),
           lastProofMs: sinceLastRenewal(deps, peerStatus),
@@ -140,6 +143,7 @@ export const viewOf = (deps: ViewDeps): OwnView => {
       const seen = await serving.get(deps.guard?.view?.kind === 'held');
       return deps.guard === undefined ? seen : deps.guard.serving(seen);
     },
+    commitsHang: () => deps.disk?.hang !== undefined,
     admits: () => admission.admits(deps.agent.facts, deps.clock.now().mono),
     belongsTo: () => {
       const { peerStatus, latest } = deps.agent;

@@ -7,7 +7,7 @@ import { Guard, type GuardDeps, type LatestPass } from '../../failover/guard/gua
 import { serverKiller } from '../../failover/guard/kill.ts';
 import { type RenewalDeps, requestRenewal } from '../../failover/guard/renewal.ts';
 import type { PolledServer } from '../../failover/guard/writable-watch.ts';
-import { Prober } from '../../failover/guard/write-probe.ts';
+import { Prober, type ProberDeps } from '../../failover/guard/write-probe.ts';
 import { lastReadingBy } from '../../host/fence/last-reading.ts';
 import { sqlFence } from '../../host/fence/sql.ts';
 import { withStopFence } from '../../host/fence/stop.ts';
@@ -74,7 +74,7 @@ export const guardOf = (
   opened: Opened,
   log: Log,
   { runtime, environment }: { readonly runtime: string; readonly environment: RenewalDeps['environment'] },
-): ((hooks: Pick<GuardDeps, 'wake' | 'keeps'>) => Guard) => {
+): ((hooks: Pick<GuardDeps, 'wake' | 'keeps'> & Pick<ProberDeps, 'resigned'>) => Guard) => {
   const { adapters, state, agent, proofs } = opened;
   const { clock, sql, units, processes } = adapters;
   const fencingPorts = {
@@ -84,7 +84,7 @@ export const guardOf = (
   };
   const terms = defaultTerms;
   const file = tmpfsLease(runtime);
-  return (hooks) => {
+  return ({ resigned, ...hooks }) => {
     const watch = watchOf(opened, hooks.wake);
     const guard = new Guard({
       clock,
@@ -94,7 +94,7 @@ export const guardOf = (
       file,
       present: presentIn(agent, () => watch.seen),
       watch,
-      probe: new Prober({ clock, sql, log }),
+      probe: new Prober({ clock, sql, log, resigned }),
       prove: async (guarded) => {
         const { latest, assembled } = agent;
         if (latest === undefined || assembled === undefined)

@@ -23,6 +23,7 @@ import type { Reading } from '../../model/reading.ts';
 import type { RebuildView } from '../../model/rebuild.ts';
 import type { Published } from '../../model/report.ts';
 import type { Repository } from '../../model/repository.ts';
+import type { ServerDisk } from '../../model/server-disk.ts';
 import type { SqlClient } from '../../model/sql-client.ts';
 import type { FindErrant, SwitchoverPlan, TakeoverAnswer } from '../../model/switchover.ts';
 import type { Serving, Verdict } from '../../model/verdict.ts';
@@ -88,6 +89,8 @@ export interface BoundService {
   readonly guards?: true;
   /** Returns the server that the guard must watch. Undefined if no server here is writable or about to be. */
   serverToGuard(facts: Facts, opened?: number): GuardedView;
+  /** Says where the server writes. Undefined if the service has no primary. */
+  serverDisk?(facts: Facts): ServerDisk | undefined;
   /** Asks the server whether it is writable. Undefined if the service has no primary. */
   isWritable(ports: ServicePorts, ctx: CallContext): Promise<boolean | undefined>;
   /** Checks whether the arbiter has stopped listening. Undefined unless the service is an arbiter. */
@@ -163,6 +166,7 @@ const bindOperations = <Options, Observed>(
     errantFinder: (facts) => profile.primary?.errantFinder(at(facts), facts, own(facts)),
     serverToGuard: (facts, opened) =>
       profile.primary?.guard.serverToGuard(at(facts), facts, own(facts), opened),
+    serverDisk: (facts) => profile.primary?.serverDisk(at(facts), facts, own(facts)),
     drillSettings: (facts) => ({
       ...profile.primary?.drillSettings(at(facts), facts, own(facts)),
       ...profile.arbiter?.drillSettings(at(facts), facts, own(facts)),

@@ -25,6 +25,7 @@ import type { Published } from '../../model/report.ts';
 import type { Repository } from '../../model/repository.ts';
 import type { SampleHost } from '../../model/sample-host.ts';
 import type { SecretBundle, Text } from '../../model/secret.ts';
+import type { ServerDisk } from '../../model/server-disk.ts';
 import type { SqlClient } from '../../model/sql-client.ts';
 import type { FindErrant, SwitchoverPlan, TakeoverAnswer } from '../../model/switchover.ts';
 import type { Serving, Verdict } from '../../model/verdict.ts';
@@ -142,6 +143,8 @@ export interface PrimaryOperations<Options, Observed> {
     ctx: CallContext,
   ) => Promise<boolean>;
   readonly guard: GuardOperations<Options, Observed>;
+  /** Says where the server writes, and how to ask it for the commits that wait. */
+  readonly serverDisk: PureOperation<Options, Observed, ServerDisk>;
   /** Decides whether an operator may promote this host's server now. Pure. */
   readonly decidePromotion: (
     input: ProfileInput<Options>,

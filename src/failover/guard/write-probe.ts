@@ -25,6 +25,8 @@ export interface ProberDeps {
   readonly clock: Clock;
   readonly sql: Sql;
   readonly log: Log;
+  /** Why the primary of that epoch has resigned (the disk rule in docs/internals/protocol.md). */
+  readonly resigned?: ((epoch: number) => string | undefined) | undefined;
 }
 
 /** The leased server as the newest pass saw it, if writable. An inherited lease may come from an older configuration. */
@@ -58,8 +60,10 @@ export class Prober implements Probing {
 
   stalled(opening: Activation): string | undefined {
     const found = this.#stalled;
-    if (found === undefined || !isSameActivation(found, opening)) return undefined;
-    return this.#deps.clock.now().mono - found.mono < stalledMs ? found.because : undefined;
+    const isOwn = found !== undefined && isSameActivation(found, opening);
+    return isOwn && this.#deps.clock.now().mono - found.mono < stalledMs
+      ? found.because
+      : this.#deps.resigned?.(opening.epoch);
   }
 
   async run(signal: AbortSignal, writing: () => Guarded | undefined): Promise<void> {

@@ -1,7 +1,5 @@
 /** Profile `mysql`: a MariaDB or MySQL server, read-only until the role record names it the primary. */
 
-import { publishServerInSync } from './replication/desired/in-sync.ts';
-import { serverInSyncStages } from './replication/desired/in-sync.ts';
 import { clusterPause } from '../../cluster/pause.ts';
 import type { Profile, ProfileInput } from '../../engine/profile/profile.ts';
 import type { ServerReport } from '../../failover/role/server-report.ts';
@@ -45,8 +43,10 @@ import { publishRejoin } from './rejoin/repair.ts';
 import { haltOf } from './replication/desired/broken.ts';
 import { errantStages } from './replication/desired/errant.ts';
 import { holdStages } from './replication/desired/hold.ts';
+import { publishServerInSync, serverInSyncStages } from './replication/desired/in-sync.ts';
 import { markerOf, promotion } from './replication/desired/role-input.ts';
 import { unblockStages } from './replication/desired/unblock.ts';
+import { serverDisk } from './replication/disk.ts';
 import { drill } from './replication/drill.ts';
 import { gtidsOf, reportOf } from './replication/durability.ts';
 import { publishElection } from './replication/election.ts';
@@ -205,6 +205,7 @@ const serverProfile: Profile<MysqlOptions, Observed> = {
     probeRole: serving,
     isWritable: isOpen,
     guard: guarded,
+    serverDisk,
     decidePromotion: promotion,
     assessRebuild: rebuild,
     errantFinder: ({ service }, facts, observed) =>

@@ -9,6 +9,7 @@ import type { Elects } from '../../model/election.ts';
 import { docPage } from '../../model/remedies.ts';
 import { absolute, port } from '../common/options.ts';
 import { packageList } from '../common/packages.ts';
+import { diskFailoverOption } from '../common/replication/disk-option.ts';
 import { followUpFields, namedTwice } from '../common/replication/follow-up-options.ts';
 import { windowOption } from '../common/replication/maintenance-option.ts';
 import { tlsOption } from '../common/tls-option.ts';
@@ -99,6 +100,7 @@ export const optionsSchema = z.strictObject({
     .default(false)
     .describe(`take over a data directory that has no marker of this agent (${docPage('mysql/adopting')})`),
   ...followUpFields,
+  disk_failover: diskFailoverOption,
   write_probe: probe
     .optional()
     .describe('tests that the primary can commit, and fences it if it cannot; absent: no probe'),

@@ -7,6 +7,7 @@ import type { ProfileInput } from '../../engine/profile/profile.ts';
 import { docPage } from '../../model/remedies.ts';
 import { memory, port } from '../common/options.ts';
 import { packageList } from '../common/packages.ts';
+import { diskFailoverOption } from '../common/replication/disk-option.ts';
 import { followUpFields } from '../common/replication/follow-up-options.ts';
 import { windowOption } from '../common/replication/maintenance-option.ts';
 import { tlsOption, tlsSettingsOf } from '../common/tls-option.ts';
@@ -93,6 +94,7 @@ export const optionsSchema = z.strictObject({
     .describe(
       "with replication: members need a certificate to log in to each other, and check the address in each other's; absent: true for data that release 0.4.0 or a later one created",
     ),
+  disk_failover: diskFailoverOption,
   maintenance_window: windowOption,
   ...followUpFields,
 });
@@ -102,7 +104,7 @@ export const inapplicable: ReadonlyMap<string, string> = new Map([
   ['failover', 'the agents always elect, so leave it out'],
   ['fencing', 'it is always strict, so leave it out'],
   ['allow_read_only_writers', 'no role can write to a standby'],
-  ['write_probe', 'only MySQL has a write probe'],
+  ['write_probe', 'set the option disk_failover'],
   ['rebuild', 'a replica takes a new copy by itself wherever that loses nothing'],
   ['copy', 'copies come from the repository, or by pg_basebackup'],
   ['source', 'it cannot follow a server outside the cluster, so load a dump'],
@@ -178,6 +180,7 @@ const tlsProblem = (options: PostgresqlOptions): string | undefined => {
 const clusterOptionsIn = ({
   durability,
   verify_members,
+  disk_failover,
   maintenance_window,
   tags,
   route53,
@@ -188,6 +191,7 @@ const clusterOptionsIn = ({
   Object.entries({
     durability,
     verify_members,
+    disk_failover,
     maintenance_window,
     tags,
     route53,

@@ -9,6 +9,7 @@ import { docPage } from '../../model/remedies.ts';
 import { catchingUpText } from './backlog.ts';
 import { on } from './causes.ts';
 import { copyToolRemarks } from './copy-tool.ts';
+import { diskRemarks, stalledDisks, withHangingCommits } from './disks.ts';
 import { type DurabilityEvaluation, evaluateClusterDurability } from './durability.ts';
 import { remarksOf } from './durability-remarks.ts';
 import { equipmentProblems, settingWarnings } from './equipment.ts';
@@ -226,7 +227,8 @@ export const evaluateReplicated = (
   };
   const awaiting = primary && durability?.awaitsReplica && awaitingReplica(primary, voters, service);
   const lost = primary?.serves ? undefined : lostMajority(input, hosts, voting);
-  const whole = lost ?? awaiting ?? moving(input, hosts, primary) ?? steady();
+  const whole: ClusterSummary =
+    lost ?? awaiting ?? moving(input, hosts, primary) ?? withHangingCommits(steady(), holder, service);
   // While the writes move, servers stop and change their source as they should.
   const reported = whole.moving ? [] : awaiting ? replicas : servers;
   const catchingUp = holder && whole.serves !== true ? catchingUpText(hosts, holder, service) : '';
@@ -247,11 +249,13 @@ export const evaluateReplicated = (
       ...(seen ? remarksOf(seen) : []),
       ...upgradeRemarks(input, service),
       ...tlsRemarks(hosts),
+      ...diskRemarks(hosts, service),
       ...sourceRemarks(holder, service),
       ...copyToolRemarks(hosts, input.details),
     ],
     rows: new Map(servers.map(({ host, row }) => [host.member.id, row])),
     problems: [
+      ...stalledDisks(hosts, service),
       ...reported.flatMap(({ problems }) => problems),
       ...equipmentProblems(placed, service),
       ...whole.problems,

@@ -2,6 +2,7 @@
 import type { OverviewMember } from '../../model/overview.ts';
 import { maxLagSeconds } from '../../model/verdict.ts';
 import type { Finding } from './causes.ts';
+import { isDiskStalled } from './disks.ts';
 import { type Host, type OverviewInput, partsOf } from './input.ts';
 import {
   down,
@@ -115,7 +116,10 @@ export const replicaOf = (
     host,
     serves: true,
     sound:
-      !isErrant && !failsCheck(host, service, 'disk') && publishedByHost(host, service).lacks.length === 0,
+      !isErrant &&
+      !failsCheck(host, service, 'disk') &&
+      !isDiskStalled(host, service) &&
+      publishedByHost(host, service).lacks.length === 0,
     row: { parts, state, follows: primary.member.id, streams: true, lagSeconds, ...note },
     problems: [
       ...errantProblems,

@@ -86,6 +86,7 @@ const setUp = (over: Partial<DaemonDeps> = {}) => {
     peers: () => ({ ask: async () => [] }),
     proofs: new RenewalsGranted(clock.now().mono),
     guard: () => guardIn({ clock, present: () => undefined }).guard,
+    activity: { sectorsWritten: () => undefined, blockedThreads: async () => [] },
     journal: async () => [],
     sentence: () => 'converged',
     ended: async () => undefined,

@@ -21,6 +21,7 @@ import { placesOf } from '../places.ts';
 import { verdicts } from '../verdicts.ts';
 import { cancelsLately } from './cancelled-commits.ts';
 import { memberStages } from './desired.ts';
+import { serverDisk } from './disk.ts';
 import { observeMember } from './observe.ts';
 import { parseMemberFile } from './observed.ts';
 import { memberPlacesOf } from './places.ts';
@@ -50,6 +51,7 @@ const primary: PrimaryOperations<PostgresqlOptions, Observed> = {
     );
   },
   isWritable,
+  serverDisk,
   guard: {
     serverToGuard: (input, facts, observed, opened) =>
       serverOf(observed)?.isMember === false || memberOf(observed)?.phase === 'single'

@@ -32,6 +32,7 @@ describe('status codes for load balancers and watchdogs', () => {
     ['/ready', starting, 503, 'not ready\n'],
     ['/ready', { snapshot: () => snapshotOf(outcomeOf(failed)) }, 503, 'not ready\n'],
     ['/primary', {}, 200, 'primary\n'],
+    ['/primary', { commitsHang: () => true }, 200, 'commits hang\n'],
     ['/replica', {}, 503, 'not replica\n'],
   ])('%s %j: %i', async (path, over, status, body) => {
     expect(await callRoute(peerRoutes(viewSample(over)), path)).toEqual({ status, body });

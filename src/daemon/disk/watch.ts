@@ -1,0 +1,232 @@
+/**
+ * Watches the disk and the commits of this host's server, and makes a primary give way to a host with a better disk (the disk rule
+ * in docs/internals/protocol.md). It runs beside the cycles and saves nothing, because the agent's state may be on the same disk.
+ */
+import { lastActivated } from '../../cluster/record/epochs.ts';
+import type { ServicePorts } from '../../engine/profile/profile.ts';
+import {
+  type DiskInput,
+  isFull,
+  isNearlyFull,
+  isOnByDefault,
+  roomierHosts,
+  whyPrimaryStays,
+} from '../../failover/disk/decide.ts';
+import { diskReport } from '../../failover/disk/report.ts';
+import { movableEpoch } from '../../failover/members/leaving.ts';
+import type { ServerReport } from '../../failover/role/server-report.ts';
+import type { Wakeups } from '../../host/clock/wakeups.ts';
+import { repeat } from '../../lib/poll.ts';
+import type { AgentConfig } from '../../model/config.ts';
+import type { Facts } from '../../model/facts.ts';
+import type { Log } from '../../model/log.ts';
+import type { PeerAnswer } from '../../model/peer.ts';
+import { lastKnown } from '../../model/reading.ts';
+import type { ServiceReports } from '../../model/report.ts';
+import type { ServerDisk } from '../../model/server-disk.ts';
+import type { Peers } from '../../providers/peers/port.ts';
+import type { RunningAgent } from '../agent.ts';
+import type { Switchover } from '../operations/switchover.ts';
+import { CommitWatch } from './commits.ts';
+import { RoomSwitchover } from './room.ts';
+import { DiskSensor, type SensorDeps } from './sensor.ts';
+
+export interface DiskWatchDeps extends SensorDeps {
+  readonly log: Log;
+  readonly agent: Pick<RunningAgent, 'config' | 'facts' | 'status' | 'assembled'>;
+  readonly service: Pick<ServicePorts, 'files' | 'processes' | 'sql'>;
+  readonly peers: (config: AgentConfig) => Peers;
+  readonly wakeups: Pick<Wakeups, 'wake'>;
+  readonly switchover: Pick<Switchover, 'leave'>;
+}
+
+interface Server {
+  readonly service: string;
+  readonly disk: ServerDisk;
+  readonly facts: Facts;
+  readonly isWritable: boolean;
+  /** The option `disk_failover`, or its default. */
+  readonly givesWay: boolean;
+}
+
+const everyMs = 1_000;
+const peersMs = 700;
+/** For how long another host's request for a test write counts after a pass has read it, ms. */
+const requestMs = 3_000;
+/** A failed statement frees what it has filled, so a disk must stay full, or nearly full, this long; ms. */
+const lastsMs = 5_000;
+/** A server that has found no room may sleep this long, although some was freed since, and need not say why; ms. */
+const sleepsMs = 60_000;
+/** How long a primary that has resigned waits for a successor, ms. Without one it then serves what it can. */
+const resignedMs = 30_000;
+/** How long it stays after that, ms. */
+const againMs = 600_000;
+
+/** A primary that has resigned is reported like a dead one, because its last pass may be older than its fence. */
+const unknowable: readonly string[] = ['readOnly', 'executed', 'durability'] satisfies (keyof ServerReport)[];
+
+export class DiskWatch {
+  readonly #deps: DiskWatchDeps;
+  readonly #sensor: DiskSensor;
+  readonly #commits: CommitWatch;
+  readonly #room: RoomSwitchover;
+  #server: Server | undefined;
+  /** ms since boot, as are the next two. */
+  #fullSince: number | undefined;
+  #fullAt = Number.NEGATIVE_INFINITY;
+  #nearlyFullSince: number | undefined;
+  #resignation: { readonly epoch: number; readonly mono: number; readonly because: string } | undefined;
+  #announced = '';
+  #lastMessage = '';
+
+  constructor(deps: DiskWatchDeps) {
+    this.#deps = deps;
+    this.#sensor = new DiskSensor(deps);
+    this.#commits = new CommitWatch(deps.clock, deps.service.sql);
+    this.#room = new RoomSwitchover(deps.clock, deps.switchover);
+  }
+
+  /** Why this server's commits hang; undefined if they do not, or if it is not the primary. */
+  get hang(): string | undefined {
+    const [isResigned, waitsFor] = [this.#resigned() !== undefined, this.#commits.hang];
+    if (this.#server?.isWritable !== true && !isResigned) return undefined;
+    if (this.#sensor.isStalled) return 'stalled';
+    const wasFull = this.#deps.clock.now().mono - this.#fullAt < sleepsMs;
+    return waitsFor === 'space' || (wasFull && (isResigned || waitsFor === 'log')) ? 'full' : waitsFor;
+  }
+
+  /** Why the guard must fence this epoch's server, and ask for no lease. */
+  objection(epoch: number): string | undefined {
+    const resigned = this.#resigned();
+    return resigned?.epoch === epoch ? resigned.because : undefined;
+  }
+
+  /** Adds what is known now to the reports of the last pass. */
+  amend(reports: ServiceReports): ServiceReports {
+    if (this.#server === undefined) return reports;
+    const { service, disk, facts, isWritable, givesWay } = this.#server;
+    const { room, isStalled, isTesting, isTested } = this.#sensor;
+    const [resigned, record] = [this.#resigned()?.epoch, lastKnown(facts.roles)?.value];
+    const isOlder = record !== undefined && lastActivated(record) !== undefined && !isOnByDefault(record);
+    const now = diskReport.write({
+      diskPath: disk.paths[0],
+      diskFreeBytes: room?.freeBytes,
+      diskBytes: room?.totalBytes,
+      diskStalled: isStalled || undefined,
+      asksDiskTests: (isWritable && givesWay && isTesting && resigned === undefined) || undefined,
+      diskTested: isTested || undefined,
+      commitsHang: this.hang,
+      resigned,
+      diskFailoverUnset: (isOlder && disk.failover === undefined) || undefined,
+    });
+    const amended = (report: object): object => ({
+      ...Object.fromEntries(
+        Object.entries(report).filter(([name]) => resigned === undefined || !unknowable.includes(name)),
+      ),
+      ...now,
+    });
+    return Object.fromEntries(
+      Object.entries(reports).map(([name, report]) => [name, name === service ? amended(report) : report]),
+    );
+  }
+
+  run(signal: AbortSignal): Promise<void> {
+    const { clock, log } = this.#deps;
+    return repeat({ everyMs, isDelayed: true, clock, signal }, () =>
+      this.look(signal).catch(
+        (err: unknown) => signal.aborted || log.error({ err }, 'the disk was not checked'),
+      ),
+    );
+  }
+
+  async look(signal: AbortSignal): Promise<void> {
+    const server = this.#find();
+    this.#server = server;
+    if (server === undefined) return;
+    const { service, disk, facts, isWritable, givesWay } = server;
+    const now = this.#deps.clock.now().mono;
+    const isAsked = facts.peers.some(({ status }) => diskReport.anyAge(status, service).asksDiskTests);
+    if (isWritable) void this.#commits.look(disk.waiting, signal);
+    else this.#commits.forget();
+    await this.#sensor.look(disk, isAsked && !isWritable && now - facts.at.mono < requestMs, signal);
+    const { room } = this.#sensor;
+    this.#fullSince = room && isFull(room) ? (this.#fullSince ?? now) : undefined;
+    if (this.#fullSince !== undefined) this.#fullAt = now;
+    this.#nearlyFullSince = room && isNearlyFull(room) ? (this.#nearlyFullSince ?? now) : undefined;
+    if (isWritable && givesWay && this.#resigned() === undefined) await this.#giveWay(server, signal);
+    await this.#announce(facts, signal);
+  }
+
+  #find(): Server | undefined {
+    const { facts, assembled } = this.#deps.agent;
+    const found = assembled?.services.find(
+      ({ guards, name }) => guards && facts?.observed[name] !== undefined,
+    );
+    const disk = facts && found?.serverDisk?.(facts);
+    if (facts === undefined || found === undefined || disk === undefined) return undefined;
+    const guarded = found.serverToGuard(facts);
+    return {
+      service: found.name,
+      disk,
+      facts,
+      isWritable: typeof guarded === 'object' && guarded.open,
+      givesWay: disk.failover ?? isOnByDefault(lastKnown(facts.roles)?.value),
+    };
+  }
+
+  /** Only a pass ends a resignation. While passes hang, the last one would report the server writable again. */
+  #resigned() {
+    const [resignation, { facts }] = [this.#resignation, this.#deps.agent];
+    if (resignation === undefined || facts === undefined) return undefined;
+    const record = lastKnown(facts.roles)?.value;
+    const isReplaced = ((record && lastActivated(record))?.epoch ?? 0) > resignation.epoch;
+    return isReplaced || facts.at.mono - resignation.mono >= resignedMs ? undefined : resignation;
+  }
+
+  async #giveWay({ service, facts }: Server, signal: AbortSignal): Promise<void> {
+    const { clock, agent } = this.#deps;
+    const [epoch, own, { room, isTesting }] = [movableEpoch(facts), agent.status, this.#sensor];
+    if (epoch === undefined || own === undefined || room === undefined) return;
+    if (!isTesting && !isNearlyFull(room)) return;
+    const input = { facts, own, service, room, answers: await this.#askPeers(facts, isTesting, signal) };
+    const lasts = (since: number | undefined) => since !== undefined && clock.now().mono - since >= lastsMs;
+    const isOutOfRoom = lasts(this.#fullSince) || (this.hang === 'full' && isNearlyFull(room));
+    if (this.#sensor.isStalled) this.#resign(input, epoch, 'stalled');
+    else if (isOutOfRoom) this.#resign(input, epoch, 'full');
+    else if (lasts(this.#nearlyFullSince) && !isFull(room) && !this.#commits.isWaiting)
+      void this.#room
+        .ask(epoch, roomierHosts(input))
+        .then((result) => result && this.#logOnce(`the primary's disk is nearly full: ${result}`));
+  }
+
+  #resign(input: DiskInput, epoch: number, trouble: 'stalled' | 'full'): void {
+    const [{ mono }, last] = [this.#deps.clock.now(), this.#resignation];
+    const isRepeated = last?.epoch === epoch && mono - last.mono < againMs;
+    const stays = isRepeated ? 'no successor came the last time' : whyPrimaryStays(input, trouble);
+    const outcome = stays === undefined ? 'so it resigns' : `but it stays: ${stays}`;
+    this.#logOnce(`the primary's disk is ${trouble}, ${outcome}`);
+    if (stays === undefined) this.#resignation = { epoch, mono, because: `its disk is ${trouble}` };
+  }
+
+  /** Votes and alerts follow from passes, so all agents run one when something has changed. */
+  async #announce(facts: Facts, signal: AbortSignal): Promise<void> {
+    const news = [this.hang, this.#sensor.isStalled || undefined, this.#resigned()?.epoch].join('');
+    if (news === this.#announced) return;
+    this.#announced = news;
+    this.#deps.wakeups.wake("the state of its server's disk or commits has changed");
+    await this.#askPeers(facts, true, signal);
+  }
+
+  async #askPeers(facts: Facts, wake: boolean, signal: AbortSignal): Promise<readonly PeerAnswer[]> {
+    const { peers, agent } = this.#deps;
+    const key = lastKnown(facts.secrets)?.value;
+    const others = facts.peers.map(({ instance, address }) => ({ instance, address }));
+    if (key === undefined || others.length === 0) return [];
+    return peers(agent.config).ask(others, key, { wake }, { signal, deadlineMs: peersMs });
+  }
+
+  #logOnce(message: string): void {
+    if (message !== this.#lastMessage) this.#deps.log.warn({}, message);
+    this.#lastMessage = message;
+  }
+}

@@ -1,0 +1,36 @@
+/** Status never says that a primary takes the writes while its commits hang. */
+import { expect, it } from 'vitest';
+import { overviewIn } from '../../../support/overview/states.ts';
+
+it.each([
+  ['stalled', 'its disk is stalled'],
+  ['full', 'its disk is full'],
+  ['replicas', 'no replica acknowledges them'],
+  ['lock', 'a client holds a global lock'],
+  ['log', 'its log is not written in time'],
+])('commits that hang (%s) make any cluster down, on every host', (commitsHang, because) => {
+  for (const self of ['i-1', 'i-2'])
+    expect(
+      overviewIn({ self, earlier: true, durability: 'async', hosts: { 'i-1': { server: { commitsHang } } } }),
+    ).toMatchObject({ outcome: 'fail', sentence: `Commits hang on orders-1: ${because}.` });
+});
+
+it('a stalled disk is the cause of the hang, and has the remedy', () => {
+  const server = { commitsHang: 'stalled', diskStalled: true, diskPath: '/var/lib/mysql' };
+  const remedy = expect.stringMatching(/^on orders-1: fsfreeze --unfreeze \/var\/lib\/mysql #/);
+  expect(overviewIn({ self: 'i-2', hosts: { 'i-1': { server } } }).problems).toMatchObject([
+    { because: 'orders-1: its disk is stalled', remedy },
+    { because: 'orders-1: commits hang: its disk is stalled', cause: 0 },
+  ]);
+});
+
+it('replicas whose disks are stalled cannot succeed the primary', () => {
+  const stalled = { server: { diskStalled: true } };
+  expect(overviewIn({ hosts: { 'i-2': stalled, 'i-3': stalled } }).survives).toBe(false);
+});
+
+it('an older cluster is told of disk_failover, and stays healthy', () => {
+  const { outcome, remarks } = overviewIn({ hosts: { 'i-1': { server: { diskFailoverUnset: true } } } });
+  expect(outcome).toBe('pass');
+  expect(remarks).toContainEqual(expect.stringContaining('set disk_failover: true'));
+});
