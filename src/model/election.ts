@@ -6,8 +6,9 @@ export type Elects = 'first' | 'backstop';
 /**
  * Why the holder of the highest epoch takes no writes. `silent`: its agent does not answer. `down`: its server does not run.
  * `hung`: its server runs and does not answer. `closed`: its server is read-only, and no operator intended that.
+ * `resigned`: its agent has given the epoch up, because its disk is stalled or full.
  */
-export type OutageCause = 'silent' | 'down' | 'hung' | 'closed';
+export type OutageCause = 'silent' | 'down' | 'hung' | 'closed' | 'resigned';
 
 /** The time without a writable primary, as one agent sees it. Instants are ms since boot. */
 export interface Outage {

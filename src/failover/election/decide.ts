@@ -16,10 +16,10 @@ import { chainedTo } from './takeovers.ts';
 /**
  * How long the arbiter has to name a successor, from the beginning of the outage; ms. The whole fence wait comes after the claim
  * where the store renews leases too, and where the agent of a hung server does. An unreachable arbiter may be replacing a leader
- * that was lost with the primary's host. A hung server takes no leader with it.
+ * that was lost with the primary's host. A hung server takes no leader with it. One that has resigned may look alive to the arbiter.
  */
 const arbiterMs = ({ roleStore, arbiter }: RoleInput, cause: OutageCause): number => {
-  if (cause === 'hung' && arbiter?.kind === 'unknown') return 0;
+  if (cause === 'resigned' || (cause === 'hung' && arbiter?.kind === 'unknown')) return 0;
   return roleStore === 'ssm' && cause !== 'hung' ? 11_000 : 9_000;
 };
 /** How long each candidate waits for the next better one to claim, ms. */
@@ -36,6 +36,7 @@ const causes: { readonly [cause in OutageCause]: string } = {
   down: 'its server is down',
   hung: 'its server does not answer',
   closed: 'its server stays read-only',
+  resigned: 'its disk is stalled or full',
 };
 
 const holderName = (input: RoleInput, { holder: { instance } }: ClaimEntry): string =>

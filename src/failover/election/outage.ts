@@ -14,6 +14,7 @@ import { lastKnown, type Reading } from '../../model/reading.ts';
 import { staleAfterMs } from '../../model/report.ts';
 import type { ClaimEntry, RoleRecord } from '../../model/roles.ts';
 import type { Instant } from '../../model/time.ts';
+import { diskReport } from '../disk/report.ts';
 import type { ServerReport } from '../role/server-report.ts';
 import { serverReport } from '../role/server-report.ts';
 import { peerOf } from '../role/voters.ts';
@@ -80,7 +81,9 @@ const seenOf = (input: ElectionInput, record: RoleRecord, top: ClaimEntry): Seen
  * Why the holder takes no writes. Undefined while the holder takes writes, is about to, or is read-only because an operator wants
  * that.
  */
-const causeOf = ({ top, report, isOpened, isOwn, own }: Seen): OutageCause | undefined => {
+const causeOf = ({ input, top, report, isOpened, isOwn, own }: Seen): OutageCause | undefined => {
+  const { resigned } = diskReport.anyAge(peerOf(input, top.holder.instance)?.status, input.service);
+  if (resigned === top.epoch) return 'resigned';
   if (report === undefined) return 'silent';
   if (report.down || (report.server ?? top.holder.server) !== top.holder.server) return 'down';
   if (report.readOnly === undefined) return report.full && (isOwn || own.streams) ? undefined : 'hung';
@@ -94,6 +97,8 @@ const isDue = (
   const forMs = input.at.mono - causeSince;
   const isSent = own.streams && own.replicatesFrom === address;
   switch (cause) {
+    case 'resigned':
+      return true;
     case 'down':
       return report?.starts !== true || input.at.mono - since >= patienceMs.starting;
     case 'silent':

@@ -26,6 +26,7 @@ it.each([
   ['11 s for a lost host', 'silent', arbiter(), 11_000],
   ['as long while it may be replacing its leader', 'silent', unknown<never>('no leader'), 11_000],
   ['9 s for a hung server, whose agent still renews the lease', 'hung', arbiter(), 9_000],
+  ['no time after the vote if the primary has resigned', 'resigned', arbiter(), 7_000],
   [
     'no time after the vote if it is silent while the server hangs',
     'hung',

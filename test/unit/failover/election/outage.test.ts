@@ -61,6 +61,7 @@ const streaming = { own: { ...replica, streams: true } };
 describe('a replica votes against the primary', () => {
   it.each<[string, PeerAnswer, number]>([
     ['at once when its server is down', telling({ down: true }), 1],
+    ['at once when it has resigned', telling({ resigned: 1 }), 1],
     ['a second later if that server is starting again', telling({ down: true, starts: true }), 2],
     ['at once when its instance has other data', telling({ server: 'other', readOnly: true }), 1],
     ['four seconds after its last sign of life', by.silent('i-1'), 4],
