@@ -2,6 +2,7 @@
  * Wakes the loop when a replica is lost, stops, falls behind or is back, so that the in-sync set follows within seconds (the in-sync
  * rule in docs/internals/protocol.md). It decides nothing.
  */
+import { diskReport } from '../failover/disk/report.ts';
 import { lastActivated } from '../cluster/record/epochs.ts';
 import { newestVoters } from '../cluster/voters/listed.ts';
 import { inSyncLagSeconds } from '../failover/in-sync/fitness.ts';
@@ -39,7 +40,8 @@ const look = async ({ agent, peers, serving }: ReplicaWatchDeps, signal: AbortSi
   }
   const others = voters.filter(({ instance }) => instance !== self);
   const answers = await peers(agent.config).ask(others, key, { wake: false }, { signal, deadlineMs: 1_000 });
-  return answers.map(({ status }) => status !== undefined && isFreshStatus(status)).join();
+  return answers
+.map(({ status }) => status && isFreshStatus(status) && !diskReport.ofEach(status.services).some(({ diskStalled }) => diskStalled)).join();
 };
 
 export const watchReplicas = async (deps: ReplicaWatchDeps, signal: AbortSignal): Promise<void> => {

@@ -3,6 +3,7 @@
  * For status, checks and the drill: no role rests on it. Pure.
  */
 
+import { diskReport } from '../disk/report.ts';
 import { activationOf } from '../../cluster/record/epochs.ts';
 import { newestVoters } from '../../cluster/voters/listed.ts';
 import type { PeerStatus } from '../../model/peer.ts';
@@ -154,9 +155,8 @@ export const unableReplicas = (reports: Reports): readonly Acknowledger[] =>
       reportOf(reports, voter) === undefined ||
       lacksData(reported) ||
       statusOf(reports, voter)?.paused === true;
-    return (
-      reported.passive !== undefined ||
-      reported.inSync?.unfit === 'full' ||
+    const cannotWrite = reported.inSync?.unfit === 'full' || diskReport.anyAge(statusOf(reports, voter), reports.service).diskStalled;
+    return (reported.passive !== undefined || cannotWrite ||
       (isStuck && acknowledges !== true && !soon)
     );
   });

@@ -36,7 +36,7 @@ export const lossSnapshotOf = (input: SwitchoverInput, down?: Block): SnapshotOr
   if (arbiter?.kind === 'unknown') {
     const unreachable = {
       because: `Orchestrator: ${arbiter.because}`,
-      remedy: 'agent check on this host says what is wrong',
+      remedy: 'systemctl restart orchestrator # unless an election ends this within seconds',
     };
     return byAgents(input, service, { reason: down ?? unreachable });
   }

@@ -26,7 +26,7 @@ const withoutRaft = (
   return [
     {
       because: `Orchestrator would be left without a quorum: it is outside the quorum on ${names}`,
-      remedy: 'agent check orchestrator there',
+      remedy: 'systemctl restart orchestrator # on those hosts',
       part: 'raft',
       instances: out.map(({ instance }) => instance),
     },
@@ -59,7 +59,7 @@ export const noCandidate = ({ list, writer, byAgents }: SwitchoverSnapshot): Blo
 
 const unknownPrimary = ({ writer }: SwitchoverSnapshot): Objection => ({
   because: `Orchestrator does not know ${nameOfVoter(writer)}`,
-  remedy: 'agent check orchestrator',
+  remedy: 'agent once # it has Orchestrator discover the servers',
 });
 
 /** Why Orchestrator could not recover the primary, though no operator has forbidden that. */

@@ -84,7 +84,7 @@ export const withoutWitnesses = (snapshot: SwitchoverSnapshot): Unproved => {
     const because = `${names} ${missing.length === 1 ? 'is not a witness' : 'are not witnesses'} of all acknowledged commits yet`;
     return {
       blocks: [],
-      doubt: { because, remedy: `agent status --watch # it takes seconds; else, ${explain}`, ...about },
+      doubt: { because, remedy: 'agent status --watch # it takes seconds', ...about },
     };
   }
   const because = `no replica would be promoted, because none could be proved to have all acknowledged commits (${reasonsOf(missing)})`;

@@ -59,6 +59,7 @@ export const candidatesOf = (
     [
       // A takeover that has put the others below a server may still make that server writable.
       !replicas.some((other) => other.replicatesFrom === one.voter.address && !other.durability?.witness),
+      one.isOut === true,
       isUnequipped(input, one.voter.instance),
       able.some((other) => (seriesOf(other.version) ?? 0) < (seriesOf(one.version) ?? 0)),
       !contains(holds(one), top.baseGtid),

@@ -5,9 +5,8 @@
 
 import { lastActivated } from '../../cluster/record/epochs.ts';
 import { newestVoters } from '../../cluster/voters/listed.ts';
-import type { ClaimEntry, RoleRecord } from '../../model/roles.ts';
+import type { RoleRecord } from '../../model/roles.ts';
 import { voterReportsIn } from '../lossless/voter-reports.ts';
-import { isFailedSwitchover } from '../role/reactivate.ts';
 import type { RoleInput } from '../role/types.ts';
 
 /**
@@ -37,23 +36,3 @@ export const unleased = (record: RoleRecord): readonly string[] => {
     .map(({ address }) => address);
 };
 
-/**
- * Addresses of the voters whose servers do not answer, and which no takeover can have made writable. That is known where `top`
- * completes or undoes a switchover: the old primary was writable moments ago, and a takeover to one of them would first have moved
- * the replica that still has the old primary as its source.
- */
-export const bystanders = (input: RoleInput, record: RoleRecord, top: ClaimEntry): readonly string[] => {
-  const opened = lastActivated(record);
-  if (opened?.epoch !== top.epoch - 1) return [];
-  const isUndoing = top.elected === 'reopening' && isFailedSwitchover(input, opened.epoch);
-  if (top.elected !== 'switchover' && !isUndoing) return [];
-  const { primary, replicas } = voterReportsIn(input, record, opened);
-  const isUnmoved =
-    primary?.readOnly === true &&
-    primary.replicatesFrom === undefined &&
-    replicas.some(({ replicatesFrom }) => replicatesFrom === primary.voter.address) &&
-    chainedTo(input, record).length === 0;
-  return isUnmoved
-    ? replicas.filter(({ readOnly }) => readOnly === undefined).map(({ voter }) => voter.address)
-    : [];
-};

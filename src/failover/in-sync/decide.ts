@@ -1,4 +1,5 @@
 /** The primary's next change of the in-sync set (the in-sync rule in docs/internals/protocol.md). Pure. */
+import { diskReport } from '../disk/report.ts';
 import { isDeepStrictEqual } from 'node:util';
 import { quorumOf } from '../../cluster/members/digest.ts';
 import { lastActivated, sameHolder } from '../../cluster/record/epochs.ts';
@@ -64,7 +65,8 @@ const isWitness = ({ input, set }: Context, instance: string): boolean =>
 
 const isFit = (context: Context, instance: string): boolean => {
   const { inSync } = freshServer(context.input, instance);
-  return inSync !== undefined && inSync.unfit === undefined && isWitness(context, instance);
+  const { diskStalled } = diskReport.anyAge(peerOf(context.input, instance)?.status, context.input.service);
+  return inSync !== undefined && inSync.unfit === undefined && !diskStalled && isWitness(context, instance);
 };
 
 /** Undefined for a replica whose agent alone is stopped, where no failover could do without that agent's vote. */

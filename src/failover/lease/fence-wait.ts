@@ -7,7 +7,7 @@ import { activationOf, isFromTakeover, lastActivated, sameHolder } from '../../c
 import { newestVoters } from '../../cluster/voters/listed.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { ActivationEntry, ClaimEntry, RoleRecord } from '../../model/roles.ts';
-import { bystanders, chainedTo, unleased } from '../election/takeovers.ts';
+import { chainedTo, unleased } from '../election/takeovers.ts';
 import { addressOf, nameAt } from '../role/address.ts';
 import { successorOf, unsettled } from '../role/evidence.ts';
 import { freshServer } from '../role/server-report.ts';
@@ -105,10 +105,10 @@ const writableWithoutEpoch = (input: RoleInput, top: ClaimEntry, claimed: number
   // A running takeover may make its successor writable after that host has reported.
   const mayRun = isArbiterDown || (isElected && concerned.some(({ endedAt }) => endedAt === undefined));
   const chained = mayRun ? chainedTo(input, record) : [];
-  const apart = isElected ? bystanders(input, record, top) : [];
+  
   return [...new Set([...named, ...chained, ...(isArbiterDown ? unleased(record) : [])])]
     .filter((address) => address !== input.self.address && address !== predecessorOf(input, record, top))
-    .filter((address) => !apart.includes(address))
+    
     .filter((address) => {
       const instance = voters.find((voter) => voter.address === address)?.instance;
       if (instance === undefined) return !isTerminatedAt(input, address);

@@ -1,5 +1,6 @@
 /** Decides whether a requested switchover may run, to which replica, and what will happen (docs/failover.md). Pure. */
 
+import { isTerminated } from '../role/voters.ts';
 import { nameOfVoter, quorumOf } from '../../cluster/members/digest.ts';
 import { clusterPause, describeClusterPause } from '../../cluster/pause.ts';
 import { acknowledgedUnder, activationOf, highestClaim } from '../../cluster/record/epochs.ts';
@@ -11,15 +12,7 @@ import type { RoleRecord, Voter } from '../../model/roles.ts';
 import type { Objection, Place, SwitchoverDecision } from '../../model/switchover.ts';
 import { isRunning, successorOf, unsettled } from '../role/evidence.ts';
 import { serverReport, serviceOf } from '../role/server-report.ts';
-import {
-  publishedOf,
-  type SwitchoverInput,
-  type SwitchoverSnapshot,
-  seenAt,
-  statusesOf,
-  viewBeside,
-  viewOfAgents,
-} from './snapshot.ts';
+import { publishedOf, type SwitchoverInput, type SwitchoverSnapshot, seenAt, statusesOf, viewBeside, viewOfAgents } from './snapshot.ts';
 import { decideTarget, withErrant } from './target.ts';
 
 const unknown = (because: string, remedy: string) => ({
@@ -150,6 +143,22 @@ export const moving = (
       ];
 };
 
+/** Without Orchestrator's word, a takeover may have made a silent server writable, and the successor would wait that out. */
+const unaccounted = (snapshot: SwitchoverSnapshot): readonly Objection[] => {
+  const { byAgents, facts, list } = snapshot;
+  const silent = list.members.filter(
+    ({ instance }) => publishedOf(snapshot, instance).readOnly === undefined && !isTerminated(facts, instance),
+  );
+  if (!byAgents || facts.arbiter?.kind !== 'unknown' || silent.length === 0) return [];
+  const names = silent.map(nameOfVoter).join(', ');
+  return [
+    {
+      because: `neither Orchestrator nor the server of ${names} answers, so writes would stop for over 30 s`,
+      remedy: `systemctl restart orchestrator # on the hosts that run; or bring ${names} back`,
+    },
+  ];
+};
+
 /** The old primary must be healthy, so that its agent fences it and reports that. Otherwise all wait for its lease. */
 const aboutPrimary = (snapshot: SwitchoverSnapshot): readonly Objection[] => {
   const { writer, top, statuses } = snapshot;
@@ -272,7 +281,8 @@ export const decideSwitchover = (input: SwitchoverInput): SwitchoverDecision => 
   const against =
     record === undefined
       ? []
-      : [...vetoed(snapshot), ...moving(record, snapshot), ...aboutPrimary(snapshot), ...quorum(snapshot)];
+      : [...vetoed(snapshot),
+    ...unaccounted(snapshot), ...moving(record, snapshot), ...aboutPrimary(snapshot), ...quorum(snapshot)];
   const to = decideTarget(snapshot);
   const reasons = 'instance' in to ? against : [...against, ...to.reasons];
   if (!('instance' in to) || reasons.length > 0) return { kind: 'refuse', reasons };

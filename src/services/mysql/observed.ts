@@ -1,6 +1,6 @@
 /** The types of one observation of this host's server. Whatever could not be read is unknown, with the reason. */
 
-import type { Lockout } from './replication/lockout.ts';
+
 import type { SecurityModule } from '../../model/confinement.ts';
 import type { CopyProgress } from '../../model/copy.ts';
 import type { Reading } from '../../model/reading.ts';
@@ -260,6 +260,25 @@ export interface KilledCommits {
   readonly hadSome: boolean;
   /** Whether there were more after that. Absent if it died unasked. */
   readonly later?: boolean;
+}
+
+/** An account that keeps a replica out. */
+export interface Lock {
+  readonly user: string;
+  readonly address: string;
+}
+
+export interface ReplicaConnection extends Lock {
+  readonly id: number;
+  readonly isSender: boolean;
+}
+
+export interface Lockout {
+  readonly locks: readonly Lock[];
+  /** Senders of the binary log, and whatever may still become one. Empty on a replica. */
+  readonly connections: readonly ReplicaConnection[];
+  /** Read last. It includes commits that wait or are about to complete. */
+  readonly position: string;
 }
 
 export interface Observed {

@@ -1,4 +1,5 @@
 /** What a cluster does to keep its commits: what is in force, what that gives up, and whether commits wait. Pure. */
+import { runCycle } from './remedies.ts';
 import { type Acknowledgers, acknowledgersOf, countWitnesses } from '../../failover/drill/acknowledgers.ts';
 import { isNewCluster } from '../../failover/lossless/origin.ts';
 import type { DurabilityReport } from '../../failover/lossless/report.ts';
@@ -117,7 +118,7 @@ const evaluateLossless = (input: DurabilityInput, acks: number): DurabilityEvalu
     const { dialect } = publishedByHost(primary.host, reports.service);
     const what = dialect === 'postgresql' ? 'synchronous replication' : 'semi-sync';
     const because = `${what} was switched off on this primary, although the epoch is lossless`;
-    const remedy = `${onHost('agent explain', primary.host)} # its agent switches it on again`;
+    const remedy = onHost(runCycle, primary.host);
     const problem = problemOf(primary.host, 'fail', because, remedy);
     return {
       ...quiet,

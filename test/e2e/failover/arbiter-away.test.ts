@@ -107,15 +107,15 @@ it('while Orchestrator hangs, a switchover is finished or undone in 10 s', async
   expect((await endMoved(cluster, 'Orchestrator hung', load)).writer).toBe(target);
 }, 400_000);
 
-it('a switchover takes no longer when a host is dead, and Orchestrator has no leader', async () => {
-  const { writer, target, third } = await castOf(cluster);
+it('a switchover is refused while a host is dead and Orchestrator has no leader', async () => {
+  const { writer, third } = await castOf(cluster);
   const load = await startLoad(cluster);
   await third.pullPlug();
   await signal([writer], 'STOP');
-  await expectMoved(load, writer, target, 'a switchover without a leader');
+  await untilAnswered(writer, ['switchover', '--dry-run'], 4, 'writes would stop for over 30 s');
   await signal([writer], 'CONT');
   await third.boot();
-  expect((await endMoved(cluster, 'without a leader', load)).writer).toBe(target);
+  expect((await endMoved(cluster, 'without a leader', load)).writer).toBe(writer);
 }, 400_000);
 
 it('an old primary repairs itself while Orchestrator hangs', async () => {

@@ -2,6 +2,9 @@
  * Keeps a muted voter from acknowledging, whatever its own server is set to (the in-sync rule in docs/internals/protocol.md).
  * Semi-sync has no list of replicas. So a locked account at the voter's address shadows the replication account, on this server only.
  */
+import type { Lock } from '../observed.ts';
+import type { Lockout } from '../observed.ts';
+import type { ReplicaConnection } from '../observed.ts';
 import type { Sql } from '../../../host/sql/port.ts';
 import type { CallContext } from '../../../model/call.ts';
 import { processlistByAddress } from '../../../model/processlist.ts';
@@ -10,24 +13,6 @@ import { noPassword } from '../accounts/statements.ts';
 import { quote, when } from '../dialect/conditional.ts';
 import { number, text } from '../dialect/rows.ts';
 import type { DialectName } from '../observed.ts';
-
-export interface Lock {
-  readonly user: string;
-  readonly address: string;
-}
-
-export interface Connection extends Lock {
-  readonly id: number;
-  readonly isSender: boolean;
-}
-
-export interface Lockout {
-  readonly locks: readonly Lock[];
-  /** Senders of the binary log, and whatever may still become one. Empty on a replica. */
-  readonly connections: readonly Connection[];
-  /** Read last. It includes commits that wait or are about to complete. */
-  readonly position: string;
-}
 
 /** Marks these accounts, and tells whoever finds one why it is there. */
 const subject = quote('/CN=hostkeel: this host is outside the in-sync set');
@@ -81,7 +66,7 @@ export const lockSql = (dialect: DialectName, lock: Lock): Text => [
 export const unlockSql = (lock: Lock): Text => [`DROP USER IF EXISTS ${accountOf(lock)}`];
 
 /** After a restart, the id may be a client's. */
-export const disconnectSql = ({ id, user, address }: Connection): readonly Text[] =>
+export const disconnectSql = ({ id, user, address }: ReplicaConnection): readonly Text[] =>
   when(
     `EXISTS (SELECT 1 FROM ${processlistByAddress} WHERE id = ${id} AND user = ${quote(user)} AND address = ${quote(address)})`,
     `KILL CONNECTION ${id}`,

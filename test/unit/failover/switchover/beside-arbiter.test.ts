@@ -1,6 +1,5 @@
 /** A switchover that the agents perform in a cluster with Orchestrator. */
 import { describe, expect, it } from 'vitest';
-import { fenceWaitOf } from '../../../../src/failover/lease/fence-wait.ts';
 import { decideRole } from '../../../../src/failover/role/decide.ts';
 import { decideSwitchover } from '../../../../src/failover/switchover/decide.ts';
 import { answerTo, progressOf } from '../../../../src/failover/switchover/progress.ts';
@@ -9,13 +8,7 @@ import { known, unknown } from '../../../../src/model/reading.ts';
 import { emptyState } from '../../../../src/model/state.ts';
 import { unclaimedMs } from '../../../../src/model/switchover.ts';
 import { declinedOrder } from '../../../../src/services/common/replication/switchover.ts';
-import {
-  firstEpoch,
-  type LosslessCase,
-  losslessCase,
-  report,
-  told,
-} from '../../../support/builders/lossless.ts';
+import { losslessCase } from '../../../support/builders/lossless.ts';
 import * as by from '../../../support/builders/mysql.ts';
 import { words } from '../../../support/builders/role.ts';
 import { plan, type SwitchoverCase, switchoverInput } from '../../../support/builders/switchover.ts';
@@ -36,6 +29,11 @@ describe('the plan', () => {
   it('is for the agents, whether or not Orchestrator answers or a replica is dead', () => {
     for (const given of [{}, { facts: away }, { self: 'i-1', told: { 'i-3': undefined } }])
       expect(decide(given)).toMatchObject({ kind: 'plan', byAgents: true });
+  });
+
+  it('is refused while neither Orchestrator nor a replica answers, because the fence wait would follow', () => {
+    const decision = decide({ self: 'i-1', facts: away, told: { 'i-3': undefined } });
+    expect(JSON.stringify(decision)).toContain('writes would stop for over 30 s');
   });
 
   it('is a takeover while one agent does not know that way, and names the option', () => {
@@ -99,43 +97,5 @@ describe('the primary', () => {
       result: 'failed',
       reclaimed: 2,
     });
-  });
-});
-
-describe('the fence wait, while Orchestrator and the voter i-3 do not answer,', () => {
-  const source = { replicatesFrom: by.addressOf('i-1') };
-  const released = { acknowledged: 2, closedEpochs: [1], holder: firstEpoch.holder };
-  const waitMs = (elected: 'switchover' | 'failover' | 'reopening', given: LosslessCase = {}) => {
-    const top = by.writerEntry(2, given.self ?? 'i-2', { elected });
-    const [input, record] = losslessCase({
-      peers: [told('i-1', 'a', report({ fenced: 1 }), {}, released)],
-      ...given,
-      record: { writers: [firstEpoch, top] },
-      input: { ...away, election, ...given.input },
-    });
-    return fenceWaitOf(input, record, top, by.now.mono).until - by.now.mono;
-  };
-
-  it('is none after a switchover', () => {
-    expect([waitMs('switchover'), waitMs('failover')]).toEqual([0, 33_000]);
-  });
-
-  it('is none for a primary that undoes a switchover', () => {
-    const undoing = {
-      self: 'i-1',
-      local: { source: undefined },
-      peers: [told('i-2', 'a', report(), source, { acknowledged: 2 })],
-    };
-    expect(waitMs('reopening', { ...undoing, input: { failedSwitchover: 1 } } as never)).toBe(0);
-    expect(waitMs('reopening', undoing as never)).toBe(33_000);
-  });
-
-  it('covers a takeover that has moved a server, or made one writable', () => {
-    const below = { replicatesFrom: by.addressOf('i-3') };
-    const old = (server = {}) => told('i-1', 'a', report({ fenced: 1 }), server, released);
-    expect(waitMs('switchover', { local: { source: by.addressOf('i-3') } })).toBe(33_000);
-    expect(waitMs('switchover', { peers: [old(below)] })).toBe(33_000);
-    const writable = told('i-3', 'a', report(), { readOnly: false }, { acknowledged: 2 });
-    expect(waitMs('switchover', { peers: [old(), writable] })).toBe(33_000);
   });
 });

@@ -10,12 +10,10 @@ import * as forced from '../../../support/overview/states.ts';
 
 const { overviewIn, ailing } = forced;
 
-/** The problems of the forecast and of durability. */
-const isForecast = (because: string): boolean => /failover|semi-sync/.test(because);
 
 const onlyLooking = (overview: Overview): readonly string[] =>
   groupsOf(overview)
-    .filter(({ because, remedy }) => !isForecast(because) && /agent (check|explain|drill)\b/.test(remedy))
+    .filter(({ remedy }) => /agent (check|explain|drill)\b/.test(remedy))
     .filter(({ remedy }) => !remedy.endsWith('# the reason was not sent'))
     .map(({ because, remedy }) => `${because} -> ${remedy}`);
 

@@ -1,4 +1,6 @@
 /** The part of MySQL and MariaDB in the in-sync set: what a replica reports, and the primary's locks. Pure. */
+import type { Lock } from '../../observed.ts';
+import type { Lockout } from '../../observed.ts';
 import { lastActivated, sameHolder } from '../../../../cluster/record/epochs.ts';
 import { newestVoters } from '../../../../cluster/voters/listed.ts';
 import type { BaseFacts, ProfileInput } from '../../../../engine/profile/profile.ts';
@@ -15,7 +17,7 @@ import { evenPaused, sql } from '../../desired/steps.ts';
 import { when } from '../../dialect/conditional.ts';
 import type { Observed, ServerState } from '../../observed.ts';
 import type { MysqlOptions } from '../../options.ts';
-import { disconnectSql, type Lock, type Lockout, lockSql, unlockSql } from '../lockout.ts';
+import { disconnectSql, lockSql, unlockSql } from '../lockout.ts';
 import { whyPassive } from '../passive.ts';
 import { type RoleContext, roleContextOf } from './context.ts';
 import { emptyReplicas } from './primary.ts';
