@@ -41,7 +41,10 @@ const refused: readonly Rule[] = [
   [/\/orchestrator(\.sqlite3?|\.db)(-\w+)?$/, "Orchestrator's database"],
   [/\/(myid|version-2\/.+)$/, 'the identity or the data of a ZooKeeper server'],
   [/\/current\/(VERSION|lastMark|\d+\.(log|txn))$/, 'the data of a bookie'],
-  [/^\/var\/lib\/hostkeel\/(state\.json|journal\/.+|previous\/.+)/, 'the state of the agent on this machine'],
+  [
+    /^\/var\/lib\/hostkeel\/((state|secret)\.json|journal\/.+|previous\/.+)/,
+    'the state of the agent on this machine',
+  ],
 ];
 
 export const traceOf = (path: string): Trace | undefined => {

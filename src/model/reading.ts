@@ -17,6 +17,8 @@ export interface Unknown<T> {
   readonly invalid?: true;
   /** The source's own remedy for its error. */
   readonly remedy?: string;
+  /** Since when the source has failed, ms since boot. Only where that is tracked. */
+  readonly since?: number;
   readonly lastGood?: Known<T>;
 }
 

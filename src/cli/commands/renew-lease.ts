@@ -13,7 +13,7 @@ const renew = async (ctx: CommandContext, ready: () => void): Promise<string> =>
   const file = tmpfsLease(ctx.paths.runtime);
   if (!isRenewable(file.read())) return 'no writable server has a lease';
   // `acts` refuses the configuration of another cluster, whose voters could not renew this server's lease.
-  const opened = await openAgent({ ...ctx, acts: true });
+  const opened = await openAgent({ ...ctx, acts: true, renews: true });
   const prove = await renewalRequesterOf(opened, ctx.env, ctx.signal);
   const { clock } = opened.adapters;
   return renewForRestart({ clock, terms: defaultTerms, file, prove, ready }, ctx.signal);

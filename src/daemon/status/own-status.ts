@@ -122,8 +122,8 @@ export const ownStatus = (
   );
 
 /**
- * The status before the first pass ends, because a primary's lease may need this voter sooner. Undefined until this process
- * has read the role record: the state on disk may be an older copy. A service that is not yet observed gets an empty entry;
+ * The status before the first pass ends, because a primary's lease may need this voter sooner. Undefined until the role
+ * record is known: the state on disk may be an older copy. A service that is not yet observed gets an empty entry;
  * without one the host would seem not to have that service. Pure.
  */
 export const earlyStatus = (

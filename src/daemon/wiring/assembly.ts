@@ -15,22 +15,24 @@ import { type BoundService, bindServices, hasLeader } from '../../engine/profile
 import type { Adapters } from '../../engine/wiring/adapters.ts';
 import { groupsOf } from '../../engine/wiring/groups.ts';
 import type { StateHolder } from '../../host/state/holder.ts';
-import type { AgentConfig } from '../../model/config.ts';
+import { type AgentConfig, hasPeers } from '../../model/config.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { Identity } from '../../model/membership.ts';
-import { lastKnown } from '../../model/reading.ts';
+import { known, lastKnown } from '../../model/reading.ts';
 import { afterRewind } from '../../model/rewind.ts';
 import type { Rewind } from '../../model/roles.ts';
 import { keepOne } from '../../model/secret.ts';
 import { instancesIn, tagsIn } from '../../model/state.ts';
 import { createCloud } from '../../providers/cloud/index.ts';
+import type { CopyPlace } from '../../providers/copy-file.ts';
 import { createPeers } from '../../providers/peers/index.ts';
-import type { CopyPlace } from '../../providers/role-store/copy.ts';
-import { createRoleStore } from '../../providers/role-store/index.ts';
+import { createRoleStore, recordCopyOf } from '../../providers/role-store/index.ts';
 import type { RoleStore } from '../../providers/role-store/port.ts';
+import { copyingSecrets } from '../../providers/secrets/copy.ts';
 import { createSecrets } from '../../providers/secrets/index.ts';
 import { profiles } from '../../services/index.ts';
 import { recordingFootprints } from './footprints.ts';
+import { type Copies, keptReadings } from './kept.ts';
 import { awaitedStages } from './lifecycle-hooks.ts';
 import { refusingWeakKeys } from './weak-keys.ts';
 
@@ -71,6 +73,8 @@ export interface AssembleOptions {
   readonly loaded: LoadedConfig;
   readonly state: StateHolder;
   readonly recordCopy: CopyPlace;
+  /** For a process that renews a lease. On a host with a replicated database, it starts from the copies. */
+  readonly secretCopy?: CopyPlace | undefined;
   /** The rewind that this host had entered when this process began. Readings of two incarnations never meet in one process. */
   readonly rewind?: Rewind | undefined;
   readonly engine: (ports: CollectPorts, config: AgentConfig) => Engine;
@@ -98,8 +102,9 @@ const cloudOf = (config: AgentConfig, { adapters, state }: Pick<AssembleOptions,
 /** One store per incarnation: the adapter keeps its clients. */
 const storesOf = (
   config: AgentConfig,
-  { adapters, recordCopy }: AssembleOptions,
+  { adapters }: AssembleOptions,
   region: string | undefined,
+  copies: Copies,
 ) => {
   const stores = new Map<string, RoleStore>();
   return (incarnation: string): RoleStore => {
@@ -109,20 +114,23 @@ const storesOf = (
         clock: adapters.clock,
         aws: adapters.aws,
         region,
-        copy: recordCopy,
+        copy: copies.record(incarnation),
       });
     stores.set(incarnation, store);
     return store;
   };
 };
 
-const portsOf = (config: AgentConfig, identity: Identity, options: AssembleOptions): CollectPorts => {
+const portsOf = (
+  config: AgentConfig,
+  identity: Identity,
+  options: AssembleOptions,
+  copies: Copies,
+): CollectPorts => {
   const { adapters } = options;
   const { clock, aws, machine, http } = adapters;
-  // Includes services that run on other hosts, because `agent check` queries them from any host.
-  const all = bindServices(config, profiles, Object.keys(config.services));
   const cloud = cloudOf(config, options);
-  const keys = all.flatMap(({ secretKeys = [] }) => secretKeys);
+  const secrets = createSecrets(config, { clock, aws, http, region: identity.region, keys: copies.keys });
   return {
     clock,
     machine,
@@ -130,8 +138,8 @@ const portsOf = (config: AgentConfig, identity: Identity, options: AssembleOptio
       ...cloud,
       members: async (...asked) => afterRewind(await cloud.members(...asked), options.rewind),
     },
-    secrets: createSecrets(config, { clock, aws, http, region: identity.region, keys }),
-    store: storesOf(config, options, identity.region),
+    secrets: copies.secret ? copyingSecrets(secrets, copies.secret) : secrets,
+    store: storesOf(config, options, identity.region, copies),
     decode: decodeRecord,
     peers: createPeers(config, { http }),
     proofs: options.proofs,
@@ -139,15 +147,29 @@ const portsOf = (config: AgentConfig, identity: Identity, options: AssembleOptio
   };
 };
 
+/** Includes services that run on other hosts, because `agent check` queries them from any host. */
+const secretKeysOf = (config: AgentConfig): readonly string[] =>
+  bindServices(config, profiles, Object.keys(config.services)).flatMap(({ secretKeys = [] }) => secretKeys);
+
 /** Rejects with a ProviderError while the host's identity cannot be read, and with ConfigProblems for a bad reference. */
 export const assemble = async (options: AssembleOptions, signal: AbortSignal): Promise<Assembly> => {
   const { adapters, loaded, state } = options;
   const ctx = { signal, deadlineMs: identityDeadlineMs };
   const identity = await cloudOf(loaded.config, options).identify(ctx);
-  const config = loaded.resolve(identity, await adapters.machine.facts(loaded.config.host.memoryBytes));
+  const host = await adapters.machine.facts(loaded.config.host.memoryBytes);
+  const config = loaded.resolve(identity, host);
   const services = bindServices(config, profiles, selectServices(config, identity.tags));
-  const ports = portsOf(config, identity, options);
-  const collector = new Collector(ports, config, state.now(), options.before?.collector);
+  const keeps = options.secretCopy !== undefined && hasPeers(config) && services.some(({ guards }) => guards);
+  const copies: Copies = {
+    record: (incarnation) => recordCopyOf(config, incarnation, options.recordCopy, host.bootId),
+    secret: keeps && config.secrets.provider === 'aws-secrets-manager' ? options.secretCopy : undefined,
+    keys: secretKeysOf(config),
+  };
+  const ports = portsOf(config, identity, options, copies);
+  const before = options.before?.collector;
+  const readings = keeps && before === undefined ? await keptReadings(config, state.now(), copies, ctx) : {};
+  const kept = keeps ? { ...readings, identity: known(identity, adapters.clock.now()) } : undefined;
+  const collector = new Collector(ports, config, state.now(), before, kept);
   const engine = recordingFootprints(options.engine(ports, config), {
     config,
     services,

@@ -43,6 +43,8 @@ export interface OpenOptions {
   readonly onLogged?: EngineOptions['onLogged'];
   /** A daemon watches continuously, so the timeouts of starting services count from now. */
   readonly isDaemon?: true;
+  /** The caller renews a lease, as a daemon does. */
+  readonly renews?: true;
   /** The caller will run cycles, so a configuration that does not own this host's state is refused. */
   readonly acts?: true;
   /** Extra time for readings, ms. Not for a process that holds a lease. */
@@ -59,20 +61,21 @@ const owned = (engine: Engine, state: StateHolder, owner: OwnerRecord): Engine =
 
 /** Returns the function that builds the cycle of a configuration, at the start and at each reload. */
 const assembler = (
-  { paths, env, onBug, onLogged, isDaemon, startupMs }: OpenOptions,
+  { paths, env, onBug, onLogged, isDaemon, renews = isDaemon, startupMs }: OpenOptions,
   { adapters, state, own, proofs }: Omit<Opened, 'agent' | 'journal' | 'sources'>,
 ): AgentDeps<Loaded, Assembly>['assemble'] => {
   const watchedSince = isDaemon === true ? adapters.clock.now().mono : undefined;
   const online = paths.root === '/';
   const common = { adapters, state, env, onBug, onLogged, online, watchedSince, isLimited: needsNoCluster };
   const recordCopy = { path: `${paths.state}/record.json`, writes: isDaemon === true };
+  const copies = { recordCopy, secretCopy: renews && { ...recordCopy, path: `${paths.state}/secret.json` } };
   const rewind = rewoundNote().whole(state.now());
   return (loaded, see, signal, before) => {
     const engine: AssembleOptions['engine'] = (ports, config) =>
       owned(createEngine({ ...common, ports, config }), state, ownerFrom(paths.config, loaded.config));
     const facts = () => own.facts?.() ?? {};
     return assemble(
-      { adapters, loaded, state, recordCopy, rewind, see, before, own: facts, proofs, engine, startupMs },
+      { adapters, loaded, state, ...copies, rewind, see, before, own: facts, proofs, engine, startupMs },
       signal,
     );
   };
@@ -92,7 +95,7 @@ export const openAgent = async (options: OpenOptions): Promise<Opened> => {
   const load = () => loadConfig(paths.config, profiles);
   const loaded = await load();
   const adapters = createAdapters(paths, env);
-  const store = fileStateStore(`${paths.state}/state.json`);
+  const store = fileStateStore(`${paths.state}/state.json`, isDaemon && options.onLogged);
   const state = stateHolder(store, rewound(await store.load()));
   const admitted = (next: Loaded): Loaded => {
     const objection = acts && ownerObjection(state.now().owner, ownerFrom(paths.config, next.config));

@@ -16,7 +16,7 @@ import type { Opened } from './open.ts';
 
 /** The renewer's TimeoutStartSec=, ms. It leaves the agent a third of its TimeoutStopSec=. */
 const startMs = 20_000;
-/** Timeout for reading the members, the secret and the role record, ms. */
+/** Timeout for reading the members, the secret and the role record if the agent has left no copies, ms. */
 const readMs = 10_000;
 
 const within = (deadlineMs: number) => ({ signal: AbortSignal.timeout(deadlineMs), deadlineMs });
@@ -46,7 +46,11 @@ export const renewalRequesterOf = async (
 ): Promise<RenewerDeps['prove']> => {
   const { collector, config, ports, services } = await agent.assembly(signal);
   const fresh = { membersMs: 0, secretsMs: 0, rolesMs: 0 };
-  const ground = await collector.base(state.now(), fresh, false, { signal, deadlineMs: readMs });
+  const { latest } = collector;
+  const ground =
+    latest.secrets.kind === 'known' && latest.roles.kind === 'known'
+      ? latest
+      : await collector.base(state.now(), fresh, false, { signal, deadlineMs: readMs });
   const deps = {
     clock,
     state: () => withoutVote(state.now()),

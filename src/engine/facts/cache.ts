@@ -8,10 +8,14 @@ import type { Instant } from '../../model/time.ts';
 
 /** How long a non-blocking read waits for a new answer, ms. */
 const briefWaitMs = 200;
+/** A source that took this long to fail hangs, ms. */
+const hungMs = 1_000;
 
 export class Cached<T> {
   #good: Known<T> | undefined;
   #stale = false;
+  #hangs = false;
+  #failingSince: number | undefined;
   #last: Reading<T> | undefined;
   #asking: { readonly since: number; readonly answer: Promise<Reading<T>> } | undefined;
   readonly #clock: Clock;
@@ -28,6 +32,11 @@ export class Cached<T> {
     this.#stale = true;
   }
 
+  /** Whether this process has had an answer, or has given up waiting for one. */
+  get wasAsked(): boolean {
+    return this.#last !== undefined;
+  }
+
   get lastGood(): Known<T> | undefined {
     return this.#good;
   }
@@ -40,6 +49,7 @@ export class Cached<T> {
     const asking = { since: before.mono, answer: this.#ask(ask, ctx, before) };
     this.#asking = asking;
     this.#last = await asking.answer;
+    this.#hangs = this.#last.kind === 'unknown' && this.#clock.now().mono - asking.since >= hungMs;
     if (this.#asking === asking) this.#asking = undefined;
     return this.#last;
   }
@@ -50,14 +60,43 @@ export class Cached<T> {
     ask: (ctx: CallContext) => Promise<T>,
     ctx: CallContext,
   ): Promise<Reading<T>> {
-    const [last, running] = [this.#last, this.#asking];
-    if (last === undefined) return this.get(maxAgeMs, ask, ctx);
-    const leftMs = briefWaitMs - (running === undefined ? 0 : this.#clock.now().mono - running.since);
+    const get = () => this.get(maxAgeMs, ask, ctx);
+    return this.#last === undefined ? get() : this.#within(briefWaitMs, get, this.#last);
+  }
+
+  /**
+   * Like `get`, but a source that hangs is not waited for until it has answered again: the pass's other readings would be too old
+   * to act on. With a value of an earlier process, the first answer is waited for `firstMs` at most.
+   */
+  async getUnlessHung(
+    maxAgeMs: number,
+    ask: (ctx: CallContext) => Promise<T>,
+    ctx: CallContext,
+    firstMs: number,
+  ): Promise<Reading<T>> {
+    if (this.#last !== undefined || this.#good === undefined)
+      return this.#dated(await this[this.#hangs ? 'getOrLast' : 'get'](maxAgeMs, ask, ctx));
+    const late = unknown(`no answer within ${firstMs} ms`, this.#good);
+    const first = await this.#within(firstMs, () => this.get(maxAgeMs, ask, ctx), late);
+    if (this.#last === undefined) [this.#last, this.#hangs] = [late, true];
+    return this.#dated(first);
+  }
+
+  #dated(reading: Reading<T>): Reading<T> {
+    if (reading.kind === 'known') return reading;
+    this.#failingSince ??= this.#clock.now().mono;
+    return { ...reading, since: this.#failingSince };
+  }
+
+  /** The answer to the running request or a new one, or `last` once that request is `ms` old. */
+  async #within(ms: number, get: () => Promise<Reading<T>>, last: Reading<T>): Promise<Reading<T>> {
+    const running = this.#asking;
+    const leftMs = ms - (running === undefined ? 0 : this.#clock.now().mono - running.since);
     if (leftMs <= 0) return last;
     const over = new AbortController();
     const late = this.#clock.sleep(leftMs, over.signal).catch(() => undefined);
     try {
-      return await Promise.race([running?.answer ?? this.get(maxAgeMs, ask, ctx), late.then(() => last)]);
+      return await Promise.race([running?.answer ?? get(), late.then(() => last)]);
     } finally {
       over.abort();
     }
@@ -71,6 +110,7 @@ export class Cached<T> {
       // Of two requests that overlap, the earlier one may end last.
       if (this.#good === undefined || this.#stale || this.#good.at.mono <= before.mono) this.#good = answer;
       this.#stale = false;
+      this.#failingSince = undefined;
       return this.#good;
     } catch (error) {
       const isInvalid = error instanceof ProviderError && error.fault === 'invalid';

@@ -25,7 +25,7 @@ import type { Secrets } from '../../providers/secrets/port.ts';
 import type { BoundService } from '../profile/bind.ts';
 import type { BaseFacts, ServicePorts } from '../profile/profile.ts';
 import type { Cached } from './cache.ts';
-import { expire, keepMemory, type Memory, newMemory } from './memory.ts';
+import { expire, type Kept, keepMemory, type Memory, newMemory } from './memory.ts';
 
 export interface CollectPorts {
   readonly clock: Clock;
@@ -45,6 +45,9 @@ export interface CollectPorts {
  * make the pass's other readings too old to act on.
  */
 const peerMs = 2_000;
+
+/** How long the first pass waits for a source whose last answer was kept, ms. */
+const firstMs = 2_000;
 
 /** Maximum age of each cached reading, ms. */
 export interface Freshness {
@@ -119,18 +122,23 @@ export class Collector {
   readonly config: AgentConfig;
   readonly memory: Memory;
   readonly #ports: CollectPorts;
+  readonly #kept: Kept | undefined;
 
-  /** `before`: the collector from before a reload, whose readings are kept. */
-  constructor(ports: CollectPorts, config: AgentConfig, state: AgentState, before?: Collector) {
+  /**
+   * `before`: the collector from before a reload, whose readings are kept. `kept`: for a host that goes on while AWS is unreachable
+   * (the store-outage rule in docs/internals/protocol.md).
+   */
+  constructor(ports: CollectPorts, config: AgentConfig, state: AgentState, before?: Collector, kept?: Kept) {
     this.#ports = ports;
+    this.#kept = kept;
     this.config = config;
-    const fresh = newMemory(ports.clock, state);
+    const fresh = newMemory(ports.clock, state, kept);
     this.memory = before === undefined ? fresh : keepMemory(before, config, fresh);
   }
 
   /**
-   * The latest readings, also during the first pass: a writable server's lease must be renewed before that pass ends. Secrets
-   * and roles always come from this process; the members may come from the previous one.
+   * The latest readings, also during the first pass: a writable server's lease must be renewed before that pass ends. They
+   * may come from the previous process. A record from before the host's boot counts only once the store has been tried.
    */
   get latest(): Pick<BaseFacts, 'at' | 'identity' | 'members' | 'secrets' | 'roles' | 'stability'> {
     const { identity, members, secrets, roles } = this.memory;
@@ -141,7 +149,7 @@ export class Collector {
       identity: of(identity),
       members: of(members),
       secrets: of(secrets),
-      roles: of(roles),
+      roles: roles.wasAsked || this.#kept?.isOfThisBoot ? of(roles) : unknown('it was not read yet'),
       stability: stabilityOf(this.memory.stability, at),
     };
   }
@@ -162,9 +170,13 @@ export class Collector {
     const identity = await this.memory.identity[get](Number.POSITIVE_INFINITY, (c) => cloud.identify(c), ctx);
     // A file costs nothing to read, and without peers no other host reports a change.
     const secretsMs = this.config.secrets.provider === 'file' && !hasPeers(this.config) ? 0 : fresh.secretsMs;
+    const read = <T>(source: Cached<T>, maxAgeMs: number, ask: (ctx: CallContext) => Promise<T>) =>
+      this.#kept === undefined || fresh.hurried
+        ? source[get](maxAgeMs, ask, ctx)
+        : source.getUnlessHung(maxAgeMs, ask, ctx, firstMs);
     const [members, bundle] = await Promise.all([
-      this.#readMembers(identity, state, (ask) => this.memory.members[get](fresh.membersMs, ask, ctx)),
-      this.memory.secrets[get](secretsMs, (c) => secrets.bundle(c), ctx),
+      this.#readMembers(identity, state, (ask) => read(this.memory.members, fresh.membersMs, ask)),
+      read(this.memory.secrets, secretsMs, (c) => secrets.bundle(c)),
     ]);
     const peersAsked = clock.now().mono;
     const [roles, peers] = await Promise.all([
@@ -263,7 +275,14 @@ export class Collector {
     const list = lastKnown(members);
     if (list === undefined) return unknown('the cluster has no incarnation yet: its members are unknown');
     const store = this.#ports.store(list.value.incarnation);
-    return this.memory.roles.get(maxAgeMs, async (c) => this.#ports.decode(await store.list(c)), ctx);
+    const ask = async (c: CallContext) => this.#ports.decode(await store.list(c));
+    if (this.#kept === undefined) return this.memory.roles.get(maxAgeMs, ask, ctx);
+    return this.memory.roles.getUnlessHung(
+      maxAgeMs,
+      ask,
+      ctx,
+      this.#kept.isOfThisBoot ? firstMs : ctx.deadlineMs,
+    );
   }
 
   async #askPeers(

@@ -37,11 +37,20 @@ export interface Memory {
   election: Tracked | undefined;
 }
 
-export const newMemory = (clock: Clock, state: AgentState): Memory => ({
-  identity: new Cached(clock),
+/** What is known before the first reading: the host's identity, and the last readings of the agent before. */
+export interface Kept {
+  readonly identity: Known<Identity>;
+  readonly secrets?: Known<SecretBundle>;
+  readonly roles?: Known<RoleRecord>;
+  /** `roles` was read since the host's boot, so its disk has not been put back from a snapshot since. */
+  readonly isOfThisBoot?: boolean;
+}
+
+export const newMemory = (clock: Clock, state: AgentState, kept?: Kept): Memory => ({
+  identity: new Cached(clock, kept?.identity),
   members: new Cached(clock, state.members),
-  secrets: new Cached(clock),
-  roles: new Cached(clock),
+  secrets: new Cached(clock, kept?.secrets),
+  roles: new Cached(clock, kept?.roles),
   stability: newStability,
   merged: state.members,
   claimed: undefined,

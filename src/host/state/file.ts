@@ -2,6 +2,7 @@
 
 import { constants } from 'node:fs';
 import { copyFile } from 'node:fs/promises';
+import { parseJson } from '../../lib/json.ts';
 import { emptyState } from '../../model/state.ts';
 import { ownerOnly, replaceFile } from '../files/atomic.ts';
 import { readWhole } from '../files/disk.ts';
@@ -16,12 +17,21 @@ const keepCopy = async (path: string): Promise<string> => {
   return copy;
 };
 
-/** `path` is a real path: `<root>/var/lib/hostkeel/state.json`. */
-export const fileStateStore = (path: string): StateStore => ({
+/**
+ * `path` is a real path: `<root>/var/lib/hostkeel/state.json`. With `onTorn`, a file that is no JSON counts as lost. Only a disk
+ * leaves such a file, and an agent without its state neither votes nor is a witness until it has caught up.
+ */
+export const fileStateStore = (path: string, onTorn?: (because: string) => void): StateStore => ({
   load: () =>
     explained('read', path, async () => {
       const text = await readWhole(path, path);
       if (text === undefined) return emptyState;
+      if (onTorn !== undefined && parseJson(text) === undefined) {
+        onTorn(
+          `${path} is damaged, so the agent starts with an empty state; a copy is kept as ${await keepCopy(path)}`,
+        );
+        return emptyState;
+      }
       const decoded = decodeState(text);
       if (decoded.kind === 'newer') throw newerState(path, decoded.version);
       if (decoded.kind === 'broken') throw brokenState(path, decoded.because, await keepCopy(path));

@@ -1,49 +1,53 @@
 /**
- * A local cache of a long record. A writable primary's agent has only seconds to start, and reading thousands of entries
- * takes longer. The cache only saves calls. It is ignored if it is missing, damaged or from another record.
+ * This host's copy of the record. It stands in for an unreachable store (the store-outage rule in docs/internals/protocol.md), and
+ * spares the next agent the reading of a long record. It is ignored if it is missing, damaged or of another record.
  */
 
-import { readFile } from 'node:fs/promises';
-import { ownerOnly, replaceFile } from '../../host/files/atomic.ts';
-import { isFields, parseJson } from '../../lib/json.ts';
+import { isFields } from '../../lib/json.ts';
 import type { CallContext } from '../../model/call.ts';
-import { bounded } from '../bounded.ts';
-import type { StoreEntry } from './port.ts';
+import { type CopyPlace, copyFileAt } from '../copy-file.ts';
+import type { RoleStore, StoreEntry } from './port.ts';
 
 export interface RecordCopy {
-  load(ctx: CallContext): Promise<readonly StoreEntry[]>;
-  /** Writes the cache. Never rejects. */
+  load(
+    ctx: CallContext,
+  ): Promise<{ readonly entries: readonly StoreEntry[]; readonly isOfThisBoot: boolean }>;
+  /** Never rejects. */
   save(entries: readonly StoreEntry[]): Promise<void>;
 }
 
-export interface CopyPlace {
-  readonly path: string;
-  /** Only the daemon writes the cache. Read-only commands change nothing. */
-  readonly writes: boolean;
+export interface CopyOrigin {
+  readonly prefix: string;
+  /** The kind of store. A copy without it is SSM's. */
+  readonly provider: string;
+  /** The id of the host's boot. */
+  readonly boot: string;
 }
-
-/** The timeout for loading, in case the disk has stalled, in ms. */
-const loadMs = 1_000;
 
 const isEntry = (value: unknown): value is StoreEntry =>
   isFields(value) && typeof value['key'] === 'string' && typeof value['value'] === 'string';
 
-export const recordCopy = ({ path, writes }: CopyPlace, prefix: string): RecordCopy => {
-  let isSaving = false;
+export const recordCopy = (place: CopyPlace, origin: CopyOrigin): RecordCopy => {
+  const file = copyFileAt(place);
   return {
     async load(ctx) {
-      const text = await bounded({ ...ctx, deadlineMs: loadMs }, path, () => readFile(path, 'utf8')).catch(
-        () => '',
-      );
-      const found = parseJson(text);
-      const entries = isFields(found) && found['v'] === 1 && found['prefix'] === prefix && found['entries'];
-      return Array.isArray(entries) && entries.every(isEntry) ? entries : [];
+      const { prefix, provider = 'ssm', boot, entries } = await file.load(ctx);
+      const isOurs = prefix === origin.prefix && provider === origin.provider;
+      return {
+        entries: isOurs && Array.isArray(entries) && entries.every(isEntry) ? entries : [],
+        isOfThisBoot: boot === origin.boot,
+      };
     },
-    async save(entries) {
-      if (!writes || isSaving) return;
-      isSaving = true;
-      await replaceFile(path, JSON.stringify({ v: 1, prefix, entries }), ownerOnly()).catch(() => undefined);
-      isSaving = false;
-    },
+    save: (entries) => file.save({ ...origin, entries }),
   };
 };
+
+/** Saves each reading. None waits for the disk. */
+export const copying = (store: RoleStore, copy: RecordCopy | undefined): RoleStore => ({
+  ...store,
+  async list(ctx) {
+    const entries = await store.list(ctx);
+    void copy?.save(entries);
+    return entries;
+  },
+});

@@ -29,7 +29,7 @@ const walkMs = 60_000;
 /** If reading by name is denied, whole records are read for this many ms before it is tried again. */
 const deniedMs = 60_000;
 
-/** A record with at least this many entries is cached on disk. */
+/** A record with fewer entries is read whole, although this host has a copy. */
 const longRecord = 100;
 
 const hasFault = (error: unknown, fault: ProviderError['fault']): boolean =>
@@ -61,8 +61,6 @@ export class IncrementalReader {
   #walkedMono = 0;
   #deniedMono = Number.NEGATIVE_INFINITY;
   #turn = 0;
-  /** How many entries the copy has. */
-  #copied = 0;
 
   constructor(questions: (ctx: CallContext) => RecordQueries, mono: () => number, copy?: RecordCopy) {
     this.#copy = copy;
@@ -80,27 +78,20 @@ export class IncrementalReader {
     if (!this.#wasWhole && this.#token === undefined) await this.#takeCopy(questions, ctx);
     if (!this.#wasWhole) await this.#readFirst(questions);
     else await this.#readAgain(questions);
-    const entries = [...this.#known].map(([key, value]) => ({ key, value })).sort(byKey);
-    if (entries.length >= Math.max(longRecord, this.#copied + pageSize)) {
-      this.#copied = entries.length;
-      // No reading waits for the disk.
-      void this.#copy?.save(entries);
-    }
-    return entries;
+    return [...this.#known].map(([key, value]) => ({ key, value })).sort(byKey);
   }
 
   /** Loads the cache if the store has the same identifying entry. The record may have been deleted and a new one begun. */
   async #takeCopy(questions: RecordQueries, ctx: CallContext): Promise<void> {
-    const entries = (await this.#copy?.load(ctx)) ?? [];
+    const entries = (await this.#copy?.load(ctx))?.entries ?? [];
     const identifying = identifyingEntryIn(entries);
-    if (identifying === undefined) return;
+    if (identifying === undefined || entries.length < longRecord) return;
     const [found] = await questions.named([identifying.key]).catch((error: unknown) => {
       if (hasFault(error, 'denied')) return [];
       throw error;
     });
     if (found?.value !== identifying.value) return;
     this.#keep(entries);
-    this.#copied = entries.length;
     this.#wasWhole = true;
     this.#walkedMono = this.#mono();
   }

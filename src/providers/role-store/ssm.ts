@@ -6,7 +6,7 @@ import { ProviderError } from '../../model/errors.ts';
 import { roleKeys } from '../../model/roles.ts';
 import type { Aws, AwsSource } from '../aws/client.ts';
 import { nameOf } from '../aws/errors.ts';
-import { type CopyPlace, recordCopy } from './copy.ts';
+import type { RecordCopy } from './copy.ts';
 import { createOnly } from './create-only.ts';
 import { IncrementalReader, pageSize, type RecordQueries } from './incremental.ts';
 import { checkedKey, requireValue } from './key.ts';
@@ -19,8 +19,7 @@ export interface AwsStoreOptions {
   readonly region: string | undefined;
   readonly aws: Aws;
   readonly clock: Clock;
-  /** Where this host caches the record. */
-  readonly copy?: CopyPlace | undefined;
+  readonly copy?: RecordCopy | undefined;
 }
 
 /** Bytes that a standard parameter holds, and an advanced one at most. */
@@ -116,11 +115,7 @@ export const createSsmStore = (options: AwsStoreOptions): RoleStore => {
   const mono = (): number => options.clock.now().mono;
   const source = (ctx: CallContext): AwsSource => options.aws.source(options.region, budget(ctx, mono));
   const questions = (ctx: CallContext): RecordQueries => queriesOf(source(ctx), options.prefix);
-  const reader = new IncrementalReader(
-    questions,
-    mono,
-    options.copy && recordCopy(options.copy, options.prefix),
-  );
+  const reader = new IncrementalReader(questions, mono, options.copy);
   return remembering({
     lags: true,
     create: async (key, value, ctx) => {

@@ -141,7 +141,7 @@ describe('a host', () => {
     await replica.run(['systemctl', 'restart', '--no-block', 'hostkeel']);
     await until(
       'the new agent says for what it waits',
-      async () => /secretsmanager:GetSecretValue at \S+: AccessDenied/.test(await sentenceOf(replica)),
+      async () => /ssm:\w+ at \S+: AccessDenied/.test(await sentenceOf(replica)),
       () => sentenceOf(replica),
     );
     expect((await agent(replica, 'once')).code).toBe(75);

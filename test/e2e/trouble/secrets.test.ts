@@ -28,6 +28,10 @@ const allowed: readonly { readonly file: RegExp; readonly because: string }[] = 
     file: /^\/usr\/local\/orchestrator\/conf\/orchestrator\.conf\.json 600$/,
     because: "the login of Orchestrator's API, and the query for a demoted master",
   },
+  {
+    file: /^\/var\/lib\/hostkeel\/secret\.json 600$/,
+    because: 'an agent starts with it while AWS is unreachable',
+  },
   { file: /^\/var\/lib\/mysql\/\S+ 660$/, because: "the server's own tables, below a folder of mode 0750" },
 ];
 

@@ -39,6 +39,15 @@ describe('state.json', () => {
     });
     expect(await readFile(`${path}.broken`, 'utf8')).toBe('{"v":1,');
   });
+
+  it('that a disk has torn counts as lost for the daemon, unlike one that somebody has edited', async () => {
+    const warnings: string[] = [];
+    const store = fileStateStore(path, (because) => warnings.push(because));
+    await writeFile(path, '\0\0');
+    expect([await store.load(), warnings]).toEqual([emptyState, [expect.stringContaining(`${path}.broken`)]]);
+    await writeFile(path, '{"v":1}');
+    await expect(store.load()).rejects.toMatchObject({ exit: 'refused' });
+  });
 });
 
 describe('decoding', () => {

@@ -33,7 +33,7 @@ export interface AwsAsgOptions {
   readonly tagsSeen?: (instance: string) => Identity['tags'] | undefined;
 }
 
-/** The timeout for EC2 if remembered tags can stand in, in ms. A writable primary's agent has only seconds to start. */
+/** The timeout for each API if remembered tags can stand in, in ms. A writable primary's agent has only seconds to start. */
 const briefMs = 1_500;
 
 const targetState = 'autoscaling/target-lifecycle-state';
@@ -78,17 +78,18 @@ const readOwnGroup = async (source: AwsSource, cluster: ClusterConfig, identity:
   throw withoutSelf(nameOfSelection(selection), identity.instance);
 };
 
-/** The group according to the API, or else the configuration. The configured one is also used if the call fails. */
+/** The group according to the API, or else the configuration. The call may fail if the group is configured or remembered. */
 const groupOf = async (
   source: AwsSource,
   identity: Identity,
   configured: string | undefined,
+  remembered: string | undefined,
 ): Promise<{ readonly asked?: string; readonly group?: string }> => {
   try {
     const asked = (await readGroupNames(source, [identity.instance])).get(identity.instance);
     if (asked !== undefined) return { asked, group: asked };
   } catch (error) {
-    if (!(error instanceof ProviderError) || configured === undefined) throw error;
+    if (!(error instanceof ProviderError) || (configured ?? remembered) === undefined) throw error;
   }
   return configured === undefined ? {} : { group: configured };
 };
@@ -103,13 +104,13 @@ const identifier = (options: AwsAsgOptions, metadata: Metadata): Cloud['identify
     const identity = await readIdentity(metadata, left());
     const { instance, region } = identity;
     if (identity.group !== undefined) return identity;
-    const found =
-      asked === undefined
-        ? await groupOf(aws.source(region, left), identity, cluster.group)
-        : { asked, group: asked };
-    asked = found.asked;
     const remembered = options.tagsSeen?.(instance);
     const source = aws.source(region, () => left(remembered === undefined ? undefined : briefMs));
+    const found =
+      asked === undefined
+        ? await groupOf(source, identity, cluster.group, remembered?.[groupTag])
+        : { asked, group: asked };
+    asked = found.asked;
     tags ??= await readOwnTags(source, { instance, isInGroup: asked !== undefined }, remembered);
     const group = found.group ?? tags[groupTag];
     return { ...identity, tags, ...(group === undefined ? {} : { group }) };

@@ -195,15 +195,12 @@ describe('the record of a Pulsar cluster', () => {
 
 describe('an agent that restarts', () => {
   let folder: string;
-  const saved: Promise<void>[] = [];
-  const copyOf = (prefix: string, writes = true): RecordCopy => {
-    const copy = recordCopy({ path: join(folder, 'record.json'), writes }, prefix);
-    return { ...copy, save: async (entries) => void saved.push(copy.save(entries)) };
-  };
+  const copyOf = (prefix: string, writes = true): RecordCopy =>
+    recordCopy({ path: join(folder, 'record.json'), writes }, { prefix, provider: 'ssm', boot: 'b1' });
   const callsFor = async (keys: string[], copy: RecordCopy, value?: string): Promise<number> => {
     const { seen, list } = storeOf(keys, copy, value);
     expect(await list()).toEqual(keys.toSorted());
-    await Promise.all(saved);
+    await copy.save(keys.map((key) => ({ key, value: value ?? 'x' })));
     return seen.calls;
   };
   beforeEach(() => {
@@ -238,8 +235,7 @@ describe('an agent that restarts', () => {
     expect([await list(), seen.calls]).toEqual([keys.toSorted(), 12]);
   });
 
-  it('keeps no copy of a short record, nor after a read-only command', async () => {
-    await callsFor(epochs(10), copyOf('/a'));
+  it('keeps no copy after a read-only command', async () => {
     await callsFor(epochs(60), copyOf('/a', false));
     expect(readdirSync(folder)).toEqual([]);
   });
