@@ -34,7 +34,7 @@ const rivalOf = (input: RoleInput, record: RoleRecord, view: ArbiterView): SeenR
   return isGivenUpAt(input, successor.host) ? undefined : newest;
 };
 
-const isLongReadOnly = ({ at, local: { closedSince } }: RoleInput): boolean =>
+export const isLongReadOnly = ({ at, local: { closedSince } }: RoleInput): boolean =>
   closedSince !== undefined && at.mono - closedSince >= settledAfterMs;
 
 /**

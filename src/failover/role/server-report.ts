@@ -45,6 +45,9 @@ export const serverReport = declareReport('A replicated database server', {
   switchesOver: field.flag(
     'this agent performs switchovers itself, although the cluster has an Orchestrator',
   ),
+  noStore: z
+    .enum(['brief', 'lasting'])
+    .describe('beside Orchestrator: the agent cannot read the role store, and whether that has lasted 4 s'),
   down: field.flag("the server's unit does not run"),
   starts: field.flag('it is down, and has been started again'),
   full: field.flag('the server has no connection left for its agent'),

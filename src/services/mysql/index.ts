@@ -4,6 +4,7 @@ import { clusterPause } from '../../cluster/pause.ts';
 import type { Profile, ProfileInput } from '../../engine/profile/profile.ts';
 import type { ServerReport } from '../../failover/role/server-report.ts';
 import { serverReport } from '../../failover/role/server-report.ts';
+import { noStoreOf } from '../../failover/role/store-outage.ts';
 import type { Facts } from '../../model/facts.ts';
 import { known, lastKnown } from '../../model/reading.ts';
 import type { Published } from '../../model/report.ts';
@@ -37,7 +38,7 @@ import type { Dialect } from './dialect/dialect.ts';
 import { dialects } from './dialect/index.ts';
 import { observe } from './observe.ts';
 import { type Observed, receivedOf, type ServerState } from './observed.ts';
-import { type MysqlOptions, optionsSchema, problemsOf } from './options.ts';
+import { hasOrchestrator, type MysqlOptions, optionsSchema, problemsOf } from './options.ts';
 import { publishDelay } from './readers/delay.ts';
 import { publishRejoin } from './rejoin/repair.ts';
 import { haltOf } from './replication/desired/broken.ts';
@@ -177,6 +178,7 @@ const serverProfile: Profile<MysqlOptions, Observed> = {
     ...publishLogins(input, observed, facts),
     ...publishTls(input, facts, observed),
     ...publishElection(input, facts, observed),
+    ...serverReport.write({ noStore: hasOrchestrator(input.config) ? noStoreOf(facts) : undefined }),
     ...serverReport.write(publishPassive(input, facts, lastKnown(observed.server)?.value)),
     ...publishEquipment(input.service, facts, observed.equipment, lastKnown(observed.server)?.value),
     ...publishSource(input.options, observed),
