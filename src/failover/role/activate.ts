@@ -4,7 +4,6 @@
  */
 
 import { encode } from '../../cluster/record/entries.ts';
-import { activationOf } from '../../cluster/record/epochs.ts';
 import { showDuration } from '../../lib/quantity.ts';
 import { defaultTerms } from '../../model/lease.ts';
 import type { ClaimEntry, RoleRecord, VotersEntry } from '../../model/roles.ts';
@@ -19,6 +18,7 @@ import { decideChange } from '../lossless/change.ts';
 import { evidenceOf, handoverOf } from '../lossless/handover.ts';
 import { arbiterObjects, freshMs } from './arbiter-objections.ts';
 import { staysReadOnly } from './reactivate.ts';
+import { outlastsArbiter } from './store-outage.ts';
 import { type RoleDecision, type RoleInput, type WaitDecision, wait } from './types.ts';
 import { provedSince, unacknowledged } from './voters.ts';
 
@@ -135,6 +135,9 @@ const whyNow = (input: RoleInput, top: ClaimEntry, phase: string | undefined): s
   return `this server holds the highest epoch, ${epoch}, and has not been writable since its start ${input.local.start}`;
 };
 
+const phaseOf = ({ opening, local }: RoleInput, epoch: number) =>
+  opening?.epoch === epoch && opening.start === local.start ? opening.phase : undefined;
+
 /**
  * Decides for the holder of an active epoch. The server is made writable once per epoch and start of mysqld, which is noted
  * first.
@@ -147,7 +150,7 @@ export const decidePrimary = (
 ): RoleDecision => {
   const { opening, local } = input;
   const { epoch } = top;
-  const phase = opening?.epoch === epoch && opening.start === local.start ? opening.phase : undefined;
+  const phase = phaseOf(input, epoch);
   const order = orderOf(input, record, epoch);
   const ordered = `a switchover to ${order?.to} was requested`;
   if (local.open) {
@@ -167,20 +170,18 @@ export const decidePrimary = (
   // The fence wait of an elected epoch has covered whatever the arbiter may have made writable until then.
   const isCleared = top.elected !== undefined && (opening?.epoch !== epoch || phase === 'opening');
   const objection = isCleared ? undefined : arbiterObjects(input, record, entry, top);
-  if (objection !== undefined) return overrule(input, record, entry, top, objection, local.closedSince);
+  if (objection !== undefined && !outlastsArbiter(input, record, entry))
+    return overrule(input, record, entry, top, objection, local.closedSince);
   return { kind: 'open', epoch, notAfter: until, because: whyNow(input, top, phase) };
 };
 
-/**
- * While the role store is unreachable, no new primary is activated, but the current one may be reactivated (the store-outage
- * rule). `record` is the last good reading.
- */
+/** For the holder of the active epoch while the role store is unreachable. `record` is the last good reading. */
 export const decideWithoutStore = (
   input: RoleInput,
   record: RoleRecord,
   entry: VotersEntry,
   top: ClaimEntry,
-): RoleDecision | undefined =>
-  activationOf(record, top.epoch) === undefined || input.local.open
-    ? undefined
+): RoleDecision =>
+  input.local.open
+    ? { kind: 'serve', epoch: top.epoch, noted: phaseOf(input, top.epoch) === 'open' }
     : decidePrimary(input, record, entry, top);

@@ -23,6 +23,7 @@ import { freshMs } from './arbiter-objections.ts';
 import { mustFence } from './fence.ts';
 import { freshServer } from './server-report.ts';
 import { type RefuseDecision, type RoleDecision, type RoleInput, type WaitDecision, wait } from './types.ts';
+import { executedWhileWritable, peerOf } from './voters.ts';
 
 const decideReplica = (input: RoleInput, top: ClaimEntry): RoleDecision => {
   const { holder, epoch } = top;
@@ -137,15 +138,23 @@ const fromRecord = (input: RoleInput, record: RoleRecord): RoleDecision => {
   );
 };
 
-/** Without the role store, the only possible action is to reactivate the current primary (the store-outage rule). */
+/**
+ * Without the role store, the active epoch of the last reading goes on: its holder is reactivated, and the others follow it while it
+ * is writable. Nothing is claimed or drained (the store-outage rule).
+ */
 const withoutStore = (input: RoleInput, because: string): RoleDecision => {
   const silent = wait('the role store is read', ['the role store'], because);
-  const record = input.roles.kind === 'unknown' ? input.roles.lastGood?.value : undefined;
+  const record = lastKnown(input.roles)?.value;
   const list = record === undefined ? undefined : newestVoters(record);
   const top = record === undefined ? undefined : highestClaim(record);
   if (record === undefined || list === undefined || top === undefined) return silent;
-  if (input.acknowledged?.epoch !== top.epoch || !sameHolder(top.holder, input.self)) return silent;
-  return decideWithoutStore(input, record, list, top) ?? silent;
+  if (input.acknowledged?.epoch !== top.epoch || activationOf(record, top.epoch) === undefined) return silent;
+  if (sameHolder(top.holder, input.self)) return decideWithoutStore(input, record, list, top);
+  const isWritable =
+    executedWhileWritable(peerOf(input, top.holder.instance), input.service, top) !== undefined;
+  const follows = isWritable && !input.local.open && doubtOf(input, record) === undefined;
+  const decision = follows ? decideReplica(input, top) : silent;
+  return decision.kind === 'follow' ? decision : silent;
 };
 
 const needsFreshRecord = ({ kind }: RoleDecision): boolean =>

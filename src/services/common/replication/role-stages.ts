@@ -82,6 +82,12 @@ export const fencingStageWants = (
   return decision.kind === 'drain' ? driver.drain(decision) : undefined;
 };
 
+/** A server that serves or follows by the last reading has not converged: its loss would not be survived. */
+const untilStore = ({ roles }: Facts): readonly Want[] =>
+  roles.kind === 'known'
+    ? []
+    : [waitFor('barrier', 'the role store is read', ['the role store'], roles.because)];
+
 interface RoleWants {
   readonly resign: readonly Want[];
   readonly close: readonly Want[];
@@ -110,6 +116,6 @@ export const withRoleStages = (
     ...(close.length === 0 ? [] : [{ ...shared, name: closeStage(service), wants: close }]),
     { ...shared, name: recordStage(service), wants: record },
     own,
-    { ...shared, name: roleStage(service), ...role },
+    { ...shared, name: roleStage(service), ...role, wants: [...role.wants, ...untilStore(facts)] },
   ];
 };

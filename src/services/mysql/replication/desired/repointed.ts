@@ -5,6 +5,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isRunning, unsettled } from '../../../../failover/role/evidence.ts';
 import { serverReport } from '../../../../failover/role/server-report.ts';
+import { isStoreOut } from '../../../../failover/role/store-outage.ts';
 import type { ArbiterView, SeenRecovery } from '../../../../model/arbiter.ts';
 import type { NoteOf } from '../../../../model/note.ts';
 import { peerStatus } from '../../../../model/peer.ts';
@@ -30,13 +31,17 @@ const isServed = ({ facts, input, decision, present }: ReplicaContext): boolean 
   present.role.election !== undefined &&
   serverReport.fresh(peerStatus(facts, decision.writer.instance), input.service).readOnly === false;
 
+/** No recovery can lead to an epoch then, and a replica follows only a writable primary. */
+export const isWithoutStore = ({ present: { role } }: ReplicaContext): boolean =>
+  isStoreOut(role, role.self.instance);
+
 /** Why it may be a takeover that moved the replica; undefined when none runs and none waits for its claim. */
 export const takeover = (
   follow: ReplicaContext,
   arbiter: Reading<ArbiterView> | undefined,
 ): string | undefined => {
   // Without an arbiter, only an operator moves a replica.
-  if (arbiter === undefined) return undefined;
+  if (arbiter === undefined || isWithoutStore(follow)) return undefined;
   if (arbiter.kind === 'unknown')
     return isServed(follow) ? undefined : `whether a recovery runs is not known: ${arbiter.because}`;
   const record = lastKnown(follow.facts.roles)?.value;

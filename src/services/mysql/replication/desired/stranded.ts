@@ -12,9 +12,9 @@ import { strandedNote } from '../../notes.ts';
 import type { ReplicationState } from '../../observed.ts';
 import { notesOf } from '../durability.ts';
 import type { ReplicaContext } from './context.ts';
-import { takeover } from './repointed.ts';
+import { isWithoutStore, takeover } from './repointed.ts';
 
-/** The recorded primary's newest recovery, if it found no successor and no takeover is under way. */
+/** The recorded primary's newest recovery, if it found no successor that could claim, and no takeover is under way. */
 export const fruitlessRecovery = (follow: ReplicaContext): SeenRecovery | undefined => {
   const { facts, present, decision } = follow;
   const { arbiter } = present.role;
@@ -24,13 +24,18 @@ export const fruitlessRecovery = (follow: ReplicaContext): SeenRecovery | undefi
   const newest = unsettled(record, arbiter.value).find(
     ({ kind, failed }) => kind !== 'other' && failed.host === decision.address,
   );
-  return newest === undefined || successorOf(newest) !== undefined ? undefined : newest;
+  return newest && (successorOf(newest) === undefined || isWithoutStore(follow)) ? newest : undefined;
 };
 
-/** Orchestrator stops the receivers first, and the appliers once they are done. Its leader may be lost in between. */
-const isHalfStopped = (follow: ReplicaContext, { sql }: ReplicationState): boolean => {
+/**
+ * Orchestrator stops its successor. Of the others it stops the receivers first, and the appliers once they are done. Its leader may
+ * be lost in between.
+ */
+const isStoppedByRecovery = (follow: ReplicaContext, { sql }: ReplicationState): boolean => {
   const recovery = fruitlessRecovery(follow);
-  return sql === 'running' && recovery !== undefined && recovery.endedAt === undefined;
+  if (recovery === undefined) return false;
+  const isSuccessor = successorOf(recovery)?.host === follow.present.role.self.address;
+  return isSuccessor || (sql === 'running' && recovery.endedAt === undefined);
 };
 
 /** Both threads were stopped while the receiver could not reach the primary. An earlier manual stop leaves no such error. */
@@ -60,6 +65,7 @@ export const isStranded = (follow: ReplicaContext): boolean => {
 
   const noted = strandedNote(input.service).read(facts.state).recovery !== undefined;
   const isLeft =
-    replication?.io === 'stopped' && (noted || wasCutOff(replication) || isHalfStopped(follow, replication));
+    replication?.io === 'stopped' &&
+    (noted || wasCutOff(replication) || isStoppedByRecovery(follow, replication));
   return (isLeft && isPrimaryWritable(follow)) || isDrainObsolete(follow);
 };
