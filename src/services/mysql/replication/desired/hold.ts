@@ -10,6 +10,7 @@ import { holdLines } from '../../../../failover/lossless/hold.ts';
 import { voterReportsOf } from '../../../../failover/lossless/voter-reports.ts';
 import { unsettled } from '../../../../failover/role/evidence.ts';
 import { serverReport } from '../../../../failover/role/server-report.ts';
+import { isStoreOut } from '../../../../failover/role/store-outage.ts';
 import type { Facts } from '../../../../model/facts.ts';
 import { holdPath } from '../../../../model/places.ts';
 import { lastKnown } from '../../../../model/reading.ts';
@@ -44,7 +45,10 @@ const contentOf = (service: string, facts: Facts, observed: Observed): string | 
     standings,
     gtid: gtidsOf(dialects[observed.dialect]),
   };
-  return holdLines(input, view?.recoveries ?? [], (recovery) => !open.includes(recovery))
+  // No successor could claim, so a recovery would only take the replicas from a primary that is back.
+  const isFutile =
+    standings.primary?.readOnly !== undefined && isStoreOut({ ...facts, service }, self.instance);
+  return holdLines(input, view?.recoveries ?? [], (recovery) => isFutile || !open.includes(recovery))
     .map((line) => `${line.join(' ')}\n`)
     .join('');
 };
