@@ -121,16 +121,29 @@ boot_ms() {
   now=$((10#${up/./} * 10))
 }
 
+# Kills the processes of the lease's start without systemd, as src/host/units/kill-start.ts does. Fails if it finds none.
+kill_start() {
+  local file groups pids=()
+  for file in /proc/[0-9]*/cgroup; do
+    groups=''
+    read -r -d '' groups <"$file"
+    [[ $groups != *":/system.slice/$unit"[$'\n'/]* && $groups != *":/system.slice/$unit" ]] || pids+=("${file//[^0-9]/}")
+  done
+  [[ ${#pids[@]} != 0 && $(readlink "/run/systemd/units/invocation:$unit") == "${start:-none}" ]] && kill -KILL "${pids[@]}"
+}
+
 # The last fencing step, for when Node fails. A server that is stopped or was restarted is fenced already.
 kill_server() {
   local key value state='' invocation=''
+  local killed="agent close-after-lease: $unit is killed: its lease is over, and it could not be fenced otherwise"
   [[ -n $unit ]] || return 0
+  kill_start 2>/dev/null && echo "$killed" && return 0
   while IFS='=' read -r key value; do
     case $key in ActiveState) state=$value ;; InvocationID) invocation=$value ;; esac
   done < <(timeout 0.2 systemctl show --property=ActiveState --property=InvocationID -- "$unit")
   [[ $state != inactive && $state != failed ]] || return 0
   [[ -z $invocation || $invocation == "$start" ]] || return 0
-  echo "agent close-after-lease: $unit is killed: its lease is over, and it could not be fenced otherwise"
+  echo "$killed"
   systemctl kill --signal=KILL -- "$unit"
 }
 

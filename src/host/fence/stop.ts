@@ -5,6 +5,7 @@ import { again, poll } from '../../lib/poll.ts';
 import { hasEnded } from '../../model/units.ts';
 import type { Clock } from '../clock/port.ts';
 import type { Processes } from '../processes/port.ts';
+import { signalStart } from '../units/kill-start.ts';
 import type { Units } from '../units/port.ts';
 import type { FenceDriver } from './port.ts';
 
@@ -29,13 +30,13 @@ export const withStopFence = (other: FenceDriver, { clock, units, processes }: P
     const { stop, unit, start } = server;
     if (stop === undefined) return other.close(server, left, wasOpen);
     const isOver = async (): Promise<boolean> => hasEnded((await units.states([unit], left()))[0], start);
-    if ((await allExist(stop.unless)) || (await isOver())) return;
+    if (await allExist(stop.unless)) return;
+    // systemd is asked only where the start's processes cannot be found.
+    const isSent = signalStart(unit, start, stop.signal);
+    if (!isSent && (await isOver())) return;
     wasOpen();
-    await processes.run(
-      ['systemctl', 'kill', '--kill-who=main', `--signal=${stop.signal}`, '--', unit],
-      {},
-      left(),
-    );
+    const argv = ['systemctl', 'kill', '--kill-who=main', `--signal=${stop.signal}`, '--', unit];
+    if (!isSent) await processes.run(argv, {}, left());
     await poll({ everyMs: pollMs, clock }, async () => {
       if (await isOver()) return undefined;
       if (left().deadlineMs <= 0) throw new Error('it has not stopped in time');

@@ -1,5 +1,5 @@
 /**
- * Kills one start of a unit without systemd's answer and without a new process, either of which may take seconds on a busy host.
+ * Signals one start of a unit without systemd's answer and without a new process, either of which may take seconds on a busy host.
  * It reads only memory file systems, and synchronously, because a stalled disk can occupy all of Node's file threads.
  */
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
@@ -42,4 +42,19 @@ export const killStart = (unit: string, invocation: string, root = ''): boolean 
   const pids = processesOf(unit, root);
   if (!isStartRunning(unit, invocation, root)) return false;
   return pids.map((pid) => orNothing(() => process.kill(pid, 'SIGKILL'))).includes(true);
+};
+
+/** The 22nd field. The second is the program's name, which may have spaces. */
+const startTimeOf = (pid: number, root: string): number => {
+  const stat = orNothing(() => readFileSync(`${root}/proc/${pid}/stat`, 'utf8')) ?? '';
+  return Number(stat.slice(stat.lastIndexOf(')')).split(' ')[20] ?? Number.POSITIVE_INFINITY);
+};
+
+/** Whether the signal was sent to the main process, which is the unit's oldest. */
+export const signalStart = (unit: string, invocation: string, signal: NodeJS.Signals, root = ''): boolean => {
+  const [main] = processesOf(unit, root)
+    .map((pid) => ({ pid, started: startTimeOf(pid, root) }))
+    .toSorted((a, b) => a.started - b.started);
+  if (main === undefined || !isStartRunning(unit, invocation, root)) return false;
+  return orNothing(() => process.kill(main.pid, signal)) === true;
 };
