@@ -105,6 +105,8 @@ export interface ClusterOptions {
   readonly prepare?: (host: Host, aws: Aws) => Promise<void>;
   /** Limit of each host in MiB. Default 1024. */
   readonly memoryMb?: number;
+  /** Each host of a cluster that is laid out gets a cgroup for processor time. */
+  readonly cpuGroup?: true;
   /** Folder of other programs than those of the package. */
   readonly dist?: string;
   /** Default MariaDB. */
@@ -159,6 +161,7 @@ const layHosts = async (
       name: `orders-${i + 1}`,
       address,
       memoryMb: options.memoryMb ?? 1024,
+      ...(options.cpuGroup && { cpuGroup: true }),
       ...(id === undefined ? {} : { instanceId: id }),
     });
     await prepareHost(host, aws, yamlOf(options));

@@ -29,6 +29,8 @@ export interface LoopParts
   readonly board: StatusBoard;
   readonly cycles: Loop;
   readonly guard: Guard;
+  /** Learns who the host is, and binds its services. */
+  readonly assemble?: (signal: AbortSignal) => Promise<unknown>;
   readonly ticks: (signal: AbortSignal) => undefined;
   readonly upgrade: Upgrade;
   readonly alerts: Alerts;
@@ -84,6 +86,12 @@ export const runLoops = async (
     signal,
   );
   try {
+    // A cycle begins by loading AWS's clients, which an inherited lease has no time for. It also reports a failed assembly.
+    if (guard.view.kind === 'held')
+      await parts.assemble?.(signal).then(
+        () => guard.renew(),
+        () => undefined,
+      );
     await start({ cycles: (until) => cycles.run(until) }, signal);
   } finally {
     stopping();

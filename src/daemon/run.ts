@@ -26,7 +26,7 @@ import { DiskWatch } from './disk/watch.ts';
 import { openListeners } from './http/listeners.ts';
 import type { Control } from './http/routes.ts';
 import { Loop, type LoopDeps } from './loop.ts';
-import { runLoops } from './loops.ts';
+import { type LoopParts, runLoops } from './loops.ts';
 import { ClusterPauses, type ClusterPausesDeps } from './operations/cluster-pause.ts';
 import { controlOf, withClusterCommands } from './operations/control.ts';
 import { copiesOf } from './operations/copies.ts';
@@ -55,7 +55,7 @@ export interface OwnFactsSource {
   facts?: () => OwnFacts;
 }
 
-export interface DaemonDeps {
+export interface DaemonDeps extends Pick<LoopParts, 'assemble'> {
   readonly clock: Clock;
   readonly log: Log;
   readonly notify: Notify;

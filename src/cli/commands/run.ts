@@ -69,6 +69,7 @@ const act = async (ctx: CommandContext, log: Log): Promise<void> => {
         watchdogMs: watchdogOf(ctx.env),
         version: programVersion,
         agent,
+        assemble: (signal) => agent.assembly(signal),
         state,
         own,
         service: adapters,

@@ -7,7 +7,12 @@ const lines = (unit: string): readonly string[] =>
   readFileSync(`systemd/${unit}`, 'utf8')
     .split('\n')
     .filter((line) => /^\w+=/.test(line));
-const niceOf = (unit: string): number => Number(/^Nice=(.*)$/m.exec(lines(unit).join('\n'))?.[1] ?? 0);
+const numberOf = (key: string) => (unit: string) =>
+  Number(
+    lines(unit)
+      .find((line) => line.startsWith(`${key}=`))
+      ?.split('=')[1],
+  );
 const keys = (unit: string): readonly string[] => lines(unit).map((line) => line.split('=')[0] ?? '');
 
 describe('hostkeel-close.service', () => {
@@ -51,10 +56,11 @@ describe('hostkeel-close.service', () => {
 
 it('who closes a server gets the processor before its agent, that before the servers, and the image comes last', () => {
   const units = ['hostkeel-close.service', 'hostkeel.service', 'hostkeel-image.service'];
-  const [closing = 0, agent = 0, image = 0] = units.map(niceOf);
+  const [closing = 0, agent = 0, image = 0] = units.map(numberOf('Nice'));
   expect(closing).toBeLessThan(agent);
   expect(agent).toBeLessThan(0);
   expect(image).toBeGreaterThan(0);
-  // systemd would divide by units then, and none of this would count.
-  expect(units.flatMap(keys).filter((key) => /^(CPU(Weight|Quota|Shares)|Slice)$/.test(key))).toEqual([]);
+  // Where systemd divides by units, only weights count. A server has 100.
+  const [first = 0, second = 0, last = 0] = units.map(numberOf('CPUWeight'));
+  expect([first > second, second > 100, last < 100]).toEqual([true, true, true]);
 });

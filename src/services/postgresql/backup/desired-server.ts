@@ -52,6 +52,7 @@ RestartSec=5
 TimeoutStopSec=5
 # It forks for each connection, before it knows the caller.
 TasksMax=64
+CPUWeight=20
 Nice=10
 OOMScoreAdjust=500
 NoNewPrivileges=yes

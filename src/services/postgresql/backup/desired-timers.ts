@@ -45,6 +45,7 @@ NoNewPrivileges=yes
 
 const besideServer = `Type=oneshot
 TimeoutStartSec=2d
+CPUWeight=20
 Nice=10
 IOSchedulingClass=best-effort
 IOSchedulingPriority=7

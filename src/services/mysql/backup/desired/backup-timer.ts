@@ -97,6 +97,7 @@ ConditionFileIsExecutable=/usr/bin/agent
 Type=oneshot
 ExecStart=/usr/bin/agent ${verb}
 ${limit}# After the server and its agent. Its reads are not of the idle class: the server's log goes round, and has to be copied in time.
+CPUWeight=20
 Nice=10
 IOSchedulingClass=best-effort
 IOSchedulingPriority=7

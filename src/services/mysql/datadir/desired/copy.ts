@@ -192,7 +192,9 @@ const sourceOf = ({ datadir, place, stage, beginning }: DatadirInput, seed: Seed
 const begin = (input: DatadirInput, { from, take, origin, because }: Source): readonly Want[] => {
   const { stage, dialect } = input;
   const unit = recipientUnit(stage);
-  const properties = ['Nice=5', 'OOMScoreAdjust=500'].map((property) => `--property=${property}`);
+  const properties = ['CPUWeight=50', 'Nice=5', 'OOMScoreAdjust=500'].map(
+    (property) => `--property=${property}`,
+  );
   const own = [`--unit=${unit}`, `--description=hostkeel: a copy from ${from}`, ...properties];
   return [
     ...(dialect.name === 'mariadb' ? [copyPackageWant('it is needed to copy the data')] : []),

@@ -1,0 +1,47 @@
+/** Beside thirty busy processes, a PostgreSQL primary's agent is killed: the next one renews the lease before the server is stopped. */
+import { expect, it } from 'vitest';
+import { faultsOf, startLoad } from '../../../lab/client/load.ts';
+import { hurried, layCluster, postgresqlYaml } from '../../../lab/cluster/cluster.ts';
+import { cluster, shareCluster } from '../../../lab/cluster/shared.ts';
+import { shownOf } from '../../support/failover/restart.ts';
+import { untilWhole } from '../../support/postgresql/cluster.ts';
+
+shareCluster(async () => {
+  const yaml = hurried(postgresqlYaml);
+  const laid = await layCluster({ name: 'starved', server: 'postgresql', yaml, cpuGroup: true });
+  await laid.bed.bootAll();
+  return laid;
+});
+
+/** systemd-nspawn mounts legacy controllers read-only. These show only the host's own groups. */
+const delegate = `for tree in /sys/fs/cgroup/cpu /sys/fs/cgroup/cpuacct; do
+  [ ! -d $tree ] || mount -o remount,bind,rw $tree
+done
+systemctl daemon-reexec`;
+
+const busy = 'for n in $(seq 30); do setsid sha1sum /dev/zero & done; wait';
+
+/** Prints how many ms the next agent took to renew the lease. */
+const killAgent = `pid=$(systemctl show -P MainPID hostkeel) from=\${EPOCHREALTIME/./}
+exec {never}<> <(:)
+kill -KILL $pid
+while read -r -d '' lease </run/hostkeel/lease; [[ $lease == *pid=$pid[!0-9]* ]]; do read -rt 0.05 -u $never; lease=; done
+echo $(((\${EPOCHREALTIME/./} - from) / 1000))`;
+
+it('takes every write', async () => {
+  const primary = await untilWhole(cluster.hosts);
+  await primary.run(['sh', '-ec', delegate]);
+  const load = await startLoad(cluster, { idle: false, watchMs: 500 });
+  const start = await shownOf(primary, 'hostkeel-db', 'InvocationID');
+  await primary.run(['systemd-run', '--unit=busy', '--property=RuntimeMaxSec=40', 'sh', '-c', busy]);
+  for (let round = 1; round <= 3; round++) {
+    await load.untilAcknowledged(Date.now() + 5_000, [primary]);
+    console.log(`the lease was renewed after ${(await primary.run(['bash', '-c', killAgent])).trim()} ms`);
+  }
+  await load.untilAcknowledged(Date.now() + 5_000, [primary]);
+  console.log(`load: ${await primary.run(['cat', '/proc/loadavg'])}`);
+  await primary.exec(['systemctl', 'stop', 'busy']);
+  expect(await shownOf(primary, 'hostkeel-db', 'InvocationID')).toBe(start);
+  expect(await primary.journal('hostkeel.service')).not.toContain('Watchdog timeout');
+  expect(faultsOf(await load.stop(cluster.hosts))).toEqual([]);
+}, 400_000);
