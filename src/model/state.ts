@@ -37,6 +37,16 @@ export interface Trial {
   readonly rests?: true;
 }
 
+/** A step that its target has refused in the same words, at each attempt. */
+export interface Refusals {
+  /** Its id. */
+  readonly step: string;
+  readonly because: string;
+  readonly times: number;
+  /** The last of them, ms since the Unix epoch. */
+  readonly at: number;
+}
+
 export interface StageRecord {
   readonly result: 'completed' | 'failed' | 'waiting' | 'skipped';
   readonly reason: string;
@@ -46,6 +56,7 @@ export interface StageRecord {
   /** Set after a failure. */
   readonly exit?: Exit;
   readonly remedy?: string;
+  readonly refusals?: Refusals;
   /** No retry before this wall time, ms. An operator can reset it. */
   readonly retryAt?: number;
   /** Paths whose previous version was kept during the current attempt, for a rollback. */
@@ -190,6 +201,12 @@ export interface AgentState {
 }
 
 export const emptyState: AgentState = { v: 1, loaded: {}, stages: {}, notes: {} };
+
+/** The stage's step that has been refused five times. A sixth attempt would fare no better, so its profile does something else. */
+export const hopelessStep = ({ stages }: AgentState, stage: string): Refusals | undefined => {
+  const refusals = stages[stage]?.refusals;
+  return refusals !== undefined && refusals.times >= 5 ? refusals : undefined;
+};
 
 /** Without an invocation, the unit's request is withdrawn. */
 export const withRestartRequest = (

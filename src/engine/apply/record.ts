@@ -3,7 +3,7 @@ import { backoffMs } from '../../lib/backoff.ts';
 import type { Exit } from '../../model/errors.ts';
 import { withoutNotes } from '../../model/note.ts';
 import { settingsStage } from '../../model/plan.ts';
-import type { AgentState, StageRecord, Trial } from '../../model/state.ts';
+import type { AgentState, Refusals, StageRecord, Trial } from '../../model/state.ts';
 import type { Instant } from '../../model/time.ts';
 import { validationNote } from '../../model/validation-note.ts';
 
@@ -31,6 +31,8 @@ export type StageEnd =
       readonly remedy: string;
       readonly exit: Exit;
       readonly attempt: boolean;
+      /** The step's target has answered, and refused it. Not for a timeout or an outage, which may pass. */
+      readonly refused?: Pick<Refusals, 'step' | 'because'>;
       /** The trial of a start that has overrun the stage's timeout and is still running. */
       readonly trial?: Trial;
     }
@@ -62,6 +64,16 @@ const untried = (
   return unproven === true ? keptBy(before) : { changed: [] };
 };
 
+const refusalsAfter = (
+  { attempt, refused }: Extract<StageEnd, { kind: 'failed' }>,
+  { refusals }: StageRecord,
+  now: Instant,
+): Pick<StageRecord, 'refusals'> => {
+  if (refused === undefined) return attempt || refusals === undefined ? {} : { refusals };
+  const isAgain = refusals?.step === refused.step && refusals.because === refused.because;
+  return { refusals: { ...refused, times: isAgain ? refusals.times + 1 : 1, at: now.wall } };
+};
+
 const failure = (
   end: Extract<StageEnd, { kind: 'failed' }>,
   before: StageRecord,
@@ -78,6 +90,7 @@ const failure = (
     exit,
     ...keptBy(before),
     ...trialIn(end.trial),
+    ...refusalsAfter(end, before, now),
     failures,
   } as const;
   return { ...base, ...retryAt, at: sinceWhen(base, before, now) };
@@ -149,7 +162,7 @@ export const withoutBackoff = (state: AgentState, stage?: string): AgentState =>
   stages: Object.fromEntries(
     Object.entries(state.stages).map(([name, record]) => {
       if (stage !== undefined && stage !== name) return [name, record];
-      const { retryAt: _, ...rested } = record;
+      const { retryAt: _, refusals: __, ...rested } = record;
       return [name, { ...rested, failures: 0 }];
     }),
   ),

@@ -4,7 +4,7 @@ import type { Clock } from '../../host/clock/port.ts';
 import type { StateHolder } from '../../host/state/holder.ts';
 import { messageOf } from '../../lib/message.ts';
 import type { Slots } from '../../lib/slots.ts';
-import { OperatorError } from '../../model/errors.ts';
+import { OperatorError, ProviderError } from '../../model/errors.ts';
 import type { PlannedStage } from '../../model/plan.ts';
 import type { EffectRecord } from '../../model/state.ts';
 import type { Step } from '../../model/step.ts';
@@ -104,6 +104,8 @@ export const failedBy = (error: unknown, what: string, { onBug }: ApplyDeps): St
     remedy: known ? error.remedy : 'report this as a bug, with the log',
     exit: known ? error.exit : 'bug',
     attempt: true,
+    ...(error instanceof ProviderError &&
+      error.fault === 'invalid' && { refused: { step: what, because: error.message } }),
   };
 };
 

@@ -17,6 +17,7 @@ import { observeContents } from './contents/observe.ts';
 import { observeLeftOut } from './datadir/clones.ts';
 import { copyTool, isPrimaryUnreachable, observeCopy, observeReach, observeSource } from './datadir/copies.ts';
 import { removingUnit } from './datadir/desired/removal.ts';
+import { observeIndexes } from './datadir/indexes.ts';
 import { isFetched } from './datadir/marker.ts';
 import { observeAdoption } from './datadir/observe-adoption.ts';
 import { observeDatadir } from './datadir/observe-datadir.ts';
@@ -194,7 +195,7 @@ export const observe = async (
   const asksCopy =
     dialect.name === 'mysql' && !(unit.kind === 'known' && unit.value.active === 'deactivating');
   const asksTables = dialect.name === 'mysql' && server.kind === 'known' && server.value.clones === true;
-  const { kept, marker } = lastKnown(datadir)?.value ?? {};
+  const { kept, marker, entries = [] } = lastKnown(datadir)?.value ?? {};
   const replication = server.kind === 'known' ? server.value.replication : undefined;
   const toMembers = { ...ports, sql: memberSql(ports, base.peers) };
   const isMember = marker?.kind === 'ok' && marker.value.decided;
@@ -217,6 +218,10 @@ export const observe = async (
     unit,
     datadir,
     ...(isTaken ? { portTaken: true as const } : {}),
+    ...(isMember &&
+      isDown &&
+      server.kind === 'unknown' &&
+      (await observeIndexes(ports.files, options.datadir, entries))),
     ...(isFull ? { connectionsFull: true as const } : {}),
     server: whole,
     ...(tls && { tls }),

@@ -64,8 +64,10 @@ export interface ReplicationState {
   readonly received: Received;
   /** The GTIDs that the receiver reports. On MariaDB they include what a start of replication has dropped since. */
   readonly retrieved?: string;
-  /** The server cannot read its relay log, which a loss of power has torn. */
+  /** A loss of power has torn its relay log, or the files with its positions. */
   readonly relayDamaged?: true;
+  /** The source refuses the login with which the server has started. A loss of power may have put an older one back. */
+  readonly loginStale?: true;
   /** Absent: the receiver does not use TLS. */
   readonly tls?: ReceiverTls;
   /** Tries each second to reach its source, for as long as that takes. */
@@ -294,6 +296,8 @@ export interface Observed {
   readonly tls?: ObservedTls;
   /** The unit is down, and something else listens on the server's port. */
   readonly portTaken?: true;
+  /** The indexes of logs that are torn, as they should be. Only while the server is stopped. */
+  readonly mendedIndexes?: readonly { readonly path: string; readonly content: string }[];
   /** Only during an upgrade. `runs`: the unit of a step does. */
   readonly upgrade?: Reading<{ readonly runs: boolean; readonly progress: UpgradeProgress }>;
   /** The server turns new clients away, because `max_connections` are in use. It may have turned the agent away too. */

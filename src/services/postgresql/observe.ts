@@ -46,6 +46,7 @@ const observeDisk = async (places: Places, files: Files): Promise<Disk> => {
     witness: witness?.trim(),
     files: Object.fromEntries(states),
     server: lines && { port: Number(lines[3]), isReady: lines[7]?.trim() === 'ready' },
+    ...(pid !== undefined && !/^-?[1-9]/.test(pid) && { isLockTorn: true }),
     hasSocketFolder,
   };
 };
@@ -163,7 +164,12 @@ const isListening = async (port: number, { lines }: ServicePorts, ctx: CallConte
 };
 
 /** dpkg renames a new file over the program. systemd tells whole seconds, and a time in the future is a wrong clock's. */
-const isProgramNewer = async ({ bin }: Binaries, startedAt: number | undefined, now: number, files: Files): Promise<boolean> => {
+const isProgramNewer = async (
+  { bin }: Binaries,
+  startedAt: number | undefined,
+  now: number,
+  files: Files,
+): Promise<boolean> => {
   const createdAt = (await files.createdAt(`${bin}/postgres`).catch(() => undefined)) ?? 0;
   return startedAt !== undefined && createdAt > startedAt + 1_000 && createdAt < now;
 };
@@ -212,7 +218,7 @@ export const observe = async (
     isUp &&
     !input.options.replication &&
     binaries !== undefined &&
- (await isProgramNewer(binaries, lastKnown(unit)?.value.startedAt, at.wall, ports.files));
+    (await isProgramNewer(binaries, lastKnown(unit)?.value.startedAt, at.wall, ports.files));
   const absent = binaries && (await missingPreloads(input, binaries, ports, ctx));
   return {
     unit,

@@ -44,6 +44,8 @@ export interface Disk {
   readonly files: { readonly [key in FileKey]: FileState };
   /** From postmaster.pid, which a crash leaves behind. */
   readonly server: { readonly port: number; readonly isReady: boolean } | undefined;
+  /** postmaster.pid names no process. The server does not start beside such a file. */
+  readonly isLockTorn?: true;
   readonly hasSocketFolder: boolean;
 }
 

@@ -1,7 +1,10 @@
-/** A replica streams again by itself, whichever of its replication's files a power loss has emptied or cut short. */
+/** A replica streams again by itself, whichever of its files a power loss has emptied, cut, zeroed, lost or put back. */
 import { describe, expect, it } from 'vitest';
+import type { Host } from '../../../lab/bed/index.ts';
 import { must } from '../../../lab/bed/run.ts';
-import { sql, untilConverged } from '../../../lab/cluster/look.ts';
+import { secrets } from '../../../lab/cluster/cluster.ts';
+import { agent, sql, untilConverged } from '../../../lab/cluster/look.ts';
+import { signalServer } from '../../../lab/cluster/server.ts';
 import { cluster, shareCluster } from '../../../lab/cluster/shared.ts';
 import {
   primaryHostOf,
@@ -11,50 +14,100 @@ import {
   write,
 } from '../../../lab/cluster/standing.ts';
 
-const logs = '*relay*.0*';
-const index = '*relay*.index';
+const ways = `empty() { truncate --size=0 "$@"; }
+cut() { for f; do truncate --size=$(($(stat -c %s $f) * 2 / 3)) $f; done; }
+zero() { for f; do size=$(stat -c %s $f); empty $f; truncate --size=$size $f; done; }
+lose() { rm "$@"; }`;
 
-/** Files, and how many bytes are left of each at most. MySQL has its positions in tables. */
+const eachWay = (...files: readonly string[]) =>
+  files.flatMap((file) => ['empty', 'cut', 'zero', 'lose'].map((way) => `${way} ${file}`));
+
+const own = (way: string) => `${way} /var/lib/hostkeel/*.json`;
+
+/** `crashes` need only the server's next start, which is quicker than a boot. MySQL has its positions in tables. */
 const tears = {
-  mariadb: [
-    ['master.info', 0],
-    ['relay-log.info', 0],
-    [index, 0],
-    [logs, 0],
-    [logs, 4_096],
-  ],
-  mysql: [
-    [logs, 4_096],
-    [logs, 100],
-    [logs, 0],
-    [index, 0],
-  ],
+  mariadb: {
+    crashes: [
+      ...eachWay('master.info', 'relay-log.info', 'relay.index', 'relay.0*'),
+      `sed -i s/${secrets.replication}/former/ master.info`,
+    ],
+    boots: [
+      `empty binlog.index master.info; ${own('empty')}`,
+      `zero *.index *.info relay.0*; ${own('zero')}`,
+    ],
+  },
+  mysql: {
+    crashes: ['empty relay.0*', 'cut relay.0*', 'zero relay.0*', 'empty relay.index', 'cut relay.index'],
+    boots: ['zero *.index', 'lose relay.0*; cut binlog.index'],
+  },
+  postgresql: {
+    crashes: [],
+    boots: [
+      `empty postmaster.pid postmaster.opts postgresql.auto.conf global/pg_internal.init; ${own('cut')}`,
+      `zero postmaster.pid postmaster.opts global/pg_internal.init; lose standby.signal; ${own('lose')}`,
+    ],
+  },
 } as const;
 
-describe.each(['mariadb', 'mysql'] as const)('%s', (server) => {
-  shareCluster(() => settledCluster({ name: 'torn-relay', server }));
+const tear = (host: Host, how: string) => {
+  const data = 'cd /var/lib/mysql || cd "$(dirname "$(find /var/lib -name postmaster.opts)")"';
+  return must(['chroot', host.root, 'sh', '-ec', `${ways}\n${data}\n${how}`]);
+};
 
-  it.each<readonly [string, number]>(tears[server])('%s with %i bytes', async (files, bytes) => {
+describe.each(['mariadb', 'mysql', 'postgresql'] as const)('%s', (server) => {
+  shareCluster(() => settledCluster({ name: 'torn-relay', server }));
+  let round = 0;
+
+  /** The replicas take turns. */
+  const mends = async (damage: (replica: Host) => Promise<unknown>): Promise<void> => {
     const { hosts } = cluster;
     const primary = await primaryHostOf(hosts);
-    const [replica = primary] = hosts.filter((host) => host !== primary);
+    const replica = hosts.filter((host) => host !== primary)[++round % 2] ?? primary;
     await write(
       hosts,
       'CREATE SCHEMA IF NOT EXISTS torn',
       'CREATE TABLE IF NOT EXISTS torn.t (id SERIAL PRIMARY KEY, filling TEXT)',
       "INSERT INTO torn.t (filling) VALUES (REPEAT('x', 10000))",
     );
-    await untilStreamed(hosts, `before ${bytes} of ${files}`);
-    // So that the files exist after the power loss.
-    await replica.run(['sync', '--file-system', '/var/lib/mysql']);
-    await replica.pullPlug();
-    const tear = `cd /var/lib/mysql; ls ${files}; truncate --size='<${bytes}' ${files}`;
-    await must(['chroot', replica.root, 'sh', '-ec', tear]);
-    await replica.boot('started');
-    await untilStreamed(hosts, `after ${bytes} of ${files}`, 120_000);
-    await untilConverged(hosts);
+    await untilStreamed(hosts, `before ${round}`);
+    await damage(replica);
+    await untilStreamed(hosts, `after ${round}`, 180_000);
     expect(await streamsFrom(replica)).toBe(primary.address);
     const count = 'SELECT COUNT(*) FROM torn.t';
     expect(await sql(replica, count)).toBe(await sql(primary, count));
-  });
+  };
+
+  const crash = async (replica: Host, how: string): Promise<void> => {
+    await signalServer(replica, 'STOP');
+    await tear(replica, how).finally(() => signalServer(replica, 'KILL'));
+  };
+
+  for (const how of tears[server].crashes)
+    it(`after a crash: ${how}`, () => mends((replica) => crash(replica, how)), 300_000);
+
+  it.each<string>(tears[server].boots)(
+    'after a boot: %s',
+    async (how) => {
+      await mends(async (replica) => {
+        // So that the files exist after the power loss.
+        await replica.run(['sh', '-c', 'sync --file-system /var/lib/*/']);
+        await replica.pullPlug();
+        await tear(replica, how).finally(() => replica.boot('started'));
+      });
+      await untilConverged(cluster.hosts);
+    },
+    400_000,
+  );
+
+  if (server === 'mysql')
+    it('stops after five resets that fail alike, with a remedy that works', async () => {
+      await mends(async (replica) => {
+        // systemd starts the server again, so the agent cannot mend the index first.
+        await crash(replica, 'zero relay.index');
+        await expect
+          .poll(async () => (await agent(replica, 'explain')).stdout, { timeout: 180_000, interval: 3_000 })
+          .toMatch(/not even after a reset: .* 1373.*agent rebuild --yes/s);
+        await replica.run(['agent', 'rebuild', '--yes'], { timeoutMs: 300_000 });
+      });
+    }, 600_000);
 });

@@ -31,7 +31,7 @@ import { bootWants } from './boot-files.ts';
 import { type ConfigInput, coldOf, settingsFiles } from './config-file.ts';
 import { withWindow } from './maintenance.ts';
 import { beforePackage, distributionWants, maskWants, serverPackage, versionWants } from './package.ts';
-import { waitFor } from './steps.ts';
+import { waitFor, write } from './steps.ts';
 
 const withoutMountNamespace = `# In a mount namespace, its AppArmor profile would keep it from telling systemd that it is ready. The profile guards these paths.
 ProtectSystem=false
@@ -234,6 +234,15 @@ const onData = (input: Input, facts: Facts, observed: Observed, config: ConfigIn
     ...settings,
     ...ownDirectory(input.options.datadir, datadir.value),
     ...data,
+    ...(observed.mendedIndexes ?? []).map(({ path, content }) =>
+      write(
+        input.service,
+        path,
+        'mysql',
+        content,
+        'it is torn, and is made again from the logs that are there',
+      ),
+    ),
     ...(data.some((w) => w.kind === 'wait')
       ? []
       : started(

@@ -49,7 +49,10 @@ const questions: readonly Text[] = [
     ' @@global.binlog_expire_logs_seconds AS log_expiry, @@global.log_bin_basename AS log_base,',
     ` @@global.${leadVariable.mariadb} AS applier_init,`,
     tlsColumns,
-    " (SELECT variable_value FROM information_schema.global_status WHERE variable_name = 'UPTIME') AS uptime",
+    " uptime, set_ups, stops FROM (SELECT MAX(IF(variable_name = 'UPTIME', variable_value, NULL)) AS uptime,",
+    " SUM(variable_name = 'COM_CHANGE_MASTER' AND variable_value <> '0') AS set_ups,",
+    " SUM(variable_name IN ('COM_STOP_SLAVE', 'COM_STOP_ALL_SLAVES') AND variable_value <> '0') AS stops",
+    ' FROM information_schema.global_status) AS counts',
   ],
   [
     'SELECT grantee, privilege_type AS privilege FROM information_schema.user_privileges',
@@ -81,6 +84,24 @@ const readServer = (answers: readonly (readonly Row[])[]): ServerBase => {
   };
 };
 
+/**
+ * What is wrong with the replication that the server has taken from its files, which it does not sync. If it cannot start the
+ * threads, it reports no error. That differs from an operator's stop only by the count of statements.
+ */
+const faultsAtStart = (
+  row: Row,
+  server: Row | undefined,
+): Pick<ReplicationState, 'relayDamaged' | 'loginStale'> => {
+  if (isRelayUnopened('Slave', row)) return { relayDamaged: true };
+  if (text(server, 'set_ups') !== '0') return {};
+  const isStopped = ['IO', 'SQL'].every((one) => text(row, `Slave_${one}_Running`) === 'No');
+  if (text(server, 'stops') === '0' && (isStopped || text(row, 'Using_Gtid') === 'No'))
+    return { relayDamaged: true };
+  return text(row, 'Slave_IO_Running') === 'Connecting' && number(row, 'Last_IO_Errno') === 1_045
+    ? { loginStale: true }
+    : {};
+};
+
 const readReplication: Dialect['readReplication'] = (rows, answers) => {
   const row = rows[0];
   if (row === undefined) return undefined;
@@ -101,7 +122,7 @@ const readReplication: Dialect['readReplication'] = (rows, answers) => {
     retrieved: text(row, 'Gtid_IO_Pos').replaceAll(/\s/g, ''),
     persistent: number(row, 'Connect_Retry') <= 1,
     ...(relay === undefined ? {} : { relay }),
-    ...(isRelayUnopened('Slave', row) ? { relayDamaged: true as const } : {}),
+    ...faultsAtStart(row, answers[0]?.[0]),
   };
 };
 

@@ -173,6 +173,15 @@ const loginGate = ({ input, facts, observed }: Pass): readonly Want[] | undefine
   ];
 };
 
+/** A starting server's lock file is empty for a moment too, so a start must have failed. */
+const tornLockWants = (pass: Pass): readonly Want[] => {
+  const { disk, unit } = pass.observed;
+  const hasFailed = unit.kind === 'known' && unit.value.restarts > 0;
+  return hasFailed && disk.kind === 'known' && disk.value.isLockTorn
+    ? [removeStep(pass, `${placesOf(pass.input).data}/postmaster.pid`, 'a power loss has torn it')]
+    : [];
+};
+
 const runningWants = (pass: Pass, single: Program, reads: readonly FileWant[]): readonly Want[] => {
   const { input, facts, observed } = pass;
   const files = startFiles(input);
@@ -186,6 +195,7 @@ const runningWants = (pass: Pass, single: Program, reads: readonly FileWant[]): 
     ...files,
     ...passwordFile(input, facts),
     ...loweringWants(pass),
+    ...tornLockWants(pass),
     ...wants.map((want): Want => {
       if (want.kind === 'file') return { ...want, lasting: true };
       return want.kind === 'unit'

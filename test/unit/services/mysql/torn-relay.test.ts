@@ -1,5 +1,6 @@
 /** How a server shows a relay log that it cannot read: by the space that it counts for it, and MySQL also by its error. */
 import { expect, it } from 'vitest';
+import { mendedIndex } from '../../../../src/services/mysql/datadir/indexes.ts';
 import { mariadb } from '../../../../src/services/mysql/dialect/mariadb.ts';
 import { mysql } from '../../../../src/services/mysql/dialect/mysql.ts';
 
@@ -30,4 +31,28 @@ it.each([
 ])("with MySQL's error %i, %s, damaged is %s", (code, message, damaged) => {
   const row = { Source_Host: '10.0.0.1', Last_SQL_Errno: String(code), Last_SQL_Error: message };
   expect(mysql.readReplication([row], [])?.relayDamaged).toBe(damaged);
+});
+
+it.each([
+  ['No', 'No', { set_ups: 0, stops: 0 }, { relayDamaged: true }],
+  ['No', 'No', { set_ups: 0, stops: 1 }, {}],
+  ['No', 'No', { set_ups: 1, stops: 0 }, {}],
+  ['Connecting', 'Yes', { set_ups: 0, stops: 1 }, { loginStale: true }],
+  ['Connecting', 'Yes', { set_ups: 1, stops: 1 }, {}],
+])('MariaDB with receiver %s and applier %s after %o has %o', (io, sql, counts, faults) => {
+  const row = { Relay_Log_Space: '256', Slave_IO_Running: io, Slave_SQL_Running: sql, Last_IO_Errno: 1_045 };
+  const { relayDamaged, loginStale } = mariadb.readReplication([row], [[counts]]) ?? {};
+  expect({ relayDamaged, loginStale }).toEqual(faults);
+});
+
+it.each([
+  ['binlog', '', './binlog.999999\n./binlog.1000000\n'],
+  ['binlog', './binlog.999999\n./binl', './binlog.999999\n./binlog.1000000\n'],
+  ['binlog', './binlog.999999\n', undefined],
+  ['binlog', './binlog.1000001\n', undefined],
+  ['relay', '\0\0\n', ''],
+  ['relay', './relay.000002\n', ''],
+  ['relay', '', undefined],
+])('the index of %s with %j becomes %j', (log, text, mended) => {
+  expect(mendedIndex(log, text, ['binlog.1000000', 'binlog.999999', 'binlog.index'])).toBe(mended);
 });

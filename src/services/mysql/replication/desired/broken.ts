@@ -1,9 +1,13 @@
 /** Whether a replica has caught up with the primary, and whether it still can without a rebuild. Pure. */
 
+import { hopelessStep } from '../../../../model/state.ts';
 import { maxLagSeconds } from '../../../../model/verdict.ts';
+import type { RefuseWant } from '../../../../model/want.ts';
+import { refuse, sql as sqlStep } from '../../desired/steps.ts';
 import type { ReplicationState, ServerState } from '../../observed.ts';
 import { maxBehind } from '../../verdicts.ts';
 import type { ReplicaContext } from './context.ts';
+import { isPrimaryWritable } from './stranded.ts';
 
 /** Running threads prove nothing: they run from the start, however much there is to fetch. */
 export const isCaughtUp = ({ dialect, decision, present }: ReplicaContext): boolean => {
@@ -11,6 +15,31 @@ export const isCaughtUp = ({ dialect, decision, present }: ReplicaContext): bool
   const lag = replication?.lagSeconds ?? Number.POSITIVE_INFINITY;
   if (lag > maxLagSeconds || decision.executed === undefined) return false;
   return (dialect.behind(executed, decision.executed) ?? maxBehind + 1) <= maxBehind;
+};
+
+/** How long a reset that was refused five times is not tried again, ms. Its cause may be a full disk that somebody has cleared. */
+const restMs = 600_000;
+
+/** A new primary gets new attempts. */
+export const resetName = ({ decision }: ReplicaContext): string => `reset-${decision.epoch}`;
+
+/**
+ * Why the server is to forget its replication and begin again, or the refusal once that has failed too. It drops the relay log, so
+ * it waits for a writable primary, which has all of that.
+ */
+export const resetOf = (follow: ReplicaContext): string | RefuseWant | undefined => {
+  const { stage, input, facts, present } = follow;
+  if (!isPrimaryWritable(follow)) return undefined;
+  const [last, hopeless] = [facts.state.stages[stage]?.refusals, hopelessStep(facts.state, stage)];
+  const wasReset = last?.step === sqlStep(stage, resetName(follow), input.options.socket, [], '').step.id;
+  if (wasReset && hopeless !== undefined && Math.abs(facts.at.wall - hopeless.at) < restMs)
+    return refuse(
+      `replication cannot be set up, not even after a reset: ${hopeless.because}`,
+      `agent rebuild --yes replaces this server's data with the cluster's; if you have removed the cause: agent resume --retry ${stage}`,
+    );
+  if (present.server.replication?.relayDamaged)
+    return 'its relay log or its positions are damaged, and the primary has all that it had received';
+  return wasReset || hopeless !== undefined ? `the server keeps refusing: ${last?.because}` : undefined;
 };
 
 /** Error 1236 also covers problems that an operator can fix, such as an oversized packet or a duplicate server_id. */

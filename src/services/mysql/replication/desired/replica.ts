@@ -26,7 +26,7 @@ import { ownStopWants } from '../../readers/turning.ts';
 import { sourceTls, wrongTls } from '../../tls/replication.ts';
 import { attachWants, isLossless, stillWitness } from './acknowledging.ts';
 import { applyWants } from './apply-received.ts';
-import { isCaughtUp, needsData } from './broken.ts';
+import { isCaughtUp, needsData, resetName, resetOf } from './broken.ts';
 import type { ReplicaContext } from './context.ts';
 import { errantNow, errantWants } from './errant.ts';
 import { disconnectWant } from './fence.ts';
@@ -139,6 +139,11 @@ const wrongDelay = (follow: ReplicaContext): string | undefined => {
     : `its delay is ${delaySeconds} s, and is to be ${wanted} s`;
 };
 
+const staleLogin = (follow: ReplicaContext): string | undefined =>
+  follow.present.server.replication?.loginStale && isPrimaryWritable(follow)
+    ? 'the primary refuses the login with which the server has started'
+    : undefined;
+
 const setUp = (
   follow: ReplicaContext,
   credential: Credential,
@@ -155,9 +160,10 @@ const setUp = (
     tls: sourceTls(follow, decision.address),
   };
   const delay = wantedDelay(follow);
+  const isReset = resetOf(follow) !== undefined;
   const statements = [
     // MariaDB shows no source if a power loss has emptied master.info, and takes none before a reset.
-    ...(replication === undefined || replication.relayDamaged
+    ...(replication === undefined || replication.relayDamaged || isReset
       ? dialect.resetReplication
       : dialect.stopReplication),
     ...(delay === undefined ? [] : [dialect.delayBy(delay)]),
@@ -169,8 +175,14 @@ const setUp = (
     noted.epoch === decision.epoch
       ? [noteFollowing(follow, loginTag(credential), 'the replication password was set', recovery)]
       : [];
-  const change = sql(stage, 'follow', input.options.socket, statements, because);
-  const witness = stillWitness(follow);
+  const change = sql(
+    stage,
+    isReset ? resetName(follow) : 'follow',
+    input.options.socket,
+    statements,
+    because,
+  );
+  const witness = isReset ? undefined : stillWitness(follow);
   return [
     ...(replication === undefined ? attachWants(follow) : []),
     ...(delay === undefined ? [] : beforeDelay(follow, delay, because)),
@@ -221,7 +233,7 @@ const waitToRun = ({ input, decision, present }: ReplicaContext, more?: string):
 /** Restarts replication. The relay log is applied first, as a start would delete it (the activation rule in docs/internals/protocol.md). */
 const resume = (follow: ReplicaContext, credential: Credential, recovery: string): readonly Want[] => {
   const { stage, input, facts } = follow;
-  const stopped = `recovery ${recovery} found no successor and stopped it`;
+  const stopped = `recovery ${recovery} stopped it, and led to no epoch`;
   if (!input.options.restart_replicas) return [waitToRun(follow, `${stopped}, and restart_replicas is off`)];
   const stranded = strandedNote(input.service);
   const noted =
@@ -261,9 +273,7 @@ const whileFollowing = (
   const fruitless = fruitlessRecovery(follow)?.uid;
   const isAnswered = fruitless === undefined || noted.recovery === fruitless;
   const isNoted = noted.epoch === epoch && isAnswered;
-  if (replication?.relayDamaged && isPrimaryWritable(follow))
-    return setUp(follow, credential, 'its relay log cannot be read, and the primary has all of it');
-  const wrong = slowToReconnect(follow) ?? wrongTls(follow) ?? wrongDelay(follow);
+  const wrong = slowToReconnect(follow) ?? wrongTls(follow) ?? wrongDelay(follow) ?? staleLogin(follow);
   if (wrong !== undefined) return reconfigure(follow, credential, wrong);
   if (isRunning(replication)) {
     const because = `it replicates from ${address} in epoch ${epoch}`;
@@ -322,6 +332,10 @@ export const replicationWants = (follow: ReplicaContext): readonly Want[] => {
     const because = facts.secrets.kind === 'unknown' ? facts.secrets.because : 'it has no key replication';
     return [waitFor('barrier', 'the secret is read', ['the secret'], because)];
   }
+  const reset = resetOf(follow);
+  if (typeof reset === 'object') return [reset];
+  if (reset !== undefined)
+    return (isHere(follow) ? undefined : errantWants(follow)) ?? setUp(follow, credential, reset);
   const noted = followingNote(input.service).read(facts.state);
   if (noted.epoch === follow.decision.epoch && !isHere(follow)) return repointedWants(follow, credential);
   const because = whySetUp(follow, noted);
