@@ -72,7 +72,8 @@ describe.each(['mariadb', 'mysql', 'postgresql'] as const)('%s', (server) => {
     await untilStreamed(hosts, `before ${round}`);
     await damage(replica);
     await untilStreamed(hosts, `after ${round}`, 180_000);
-    expect(await streamsFrom(replica)).toBe(primary.address);
+    // Its receiver connects once more, to acknowledge.
+    await expect.poll(() => streamsFrom(replica), { timeout: 60_000 }).toBe(primary.address);
     const count = 'SELECT COUNT(*) FROM torn.t';
     expect(await sql(replica, count)).toBe(await sql(primary, count));
   };
