@@ -6,7 +6,7 @@ import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { FileWant, UnitWant, Want } from '../../../model/want.ts';
 import { packageWants } from '../../common/packages.ts';
-import { openingNote } from '../../common/replication/notes.ts';
+import { openingNote, witnessNote } from '../../common/replication/notes.ts';
 import { directoryWant } from '../../common/wants.ts';
 import { copyPlace } from '../datadir/copies.ts';
 import { waitToAdopt } from '../datadir/desired/adoption.ts';
@@ -31,7 +31,7 @@ import { bootWants } from './boot-files.ts';
 import { type ConfigInput, coldOf, settingsFiles } from './config-file.ts';
 import { withWindow } from './maintenance.ts';
 import { beforePackage, distributionWants, maskWants, serverPackage, versionWants } from './package.ts';
-import { waitFor, write } from './steps.ts';
+import { note, waitFor, write } from './steps.ts';
 
 const withoutMountNamespace = `# In a mount namespace, its AppArmor profile would keep it from telling systemd that it is ready. The profile guards these paths.
 ProtectSystem=false
@@ -181,6 +181,16 @@ const setUp = (
   ];
 };
 
+/** What the server had received may be gone with a log, even if it syncs its relay log. */
+const indexWants = ({ service }: Input, { mendedIndexes }: Observed): readonly Want[] => {
+  if (mendedIndexes === undefined) return [];
+  const because = 'an index is torn, and is made again from the logs that are there';
+  return [
+    note(service, 'no-witness', { notes: witnessNote(service).clear() }, because),
+    ...mendedIndexes.map(({ path, content }) => write(service, path, 'mysql', content, because)),
+  ];
+};
+
 const onData = (input: Input, facts: Facts, observed: Observed, config: ConfigInput): readonly Want[] => {
   if (observed.portTaken) return [portTaken(input)];
   const files = settingsFiles(config);
@@ -234,15 +244,7 @@ const onData = (input: Input, facts: Facts, observed: Observed, config: ConfigIn
     ...settings,
     ...ownDirectory(input.options.datadir, datadir.value),
     ...data,
-    ...(observed.mendedIndexes ?? []).map(({ path, content }) =>
-      write(
-        input.service,
-        path,
-        'mysql',
-        content,
-        'it is torn, and is made again from the logs that are there',
-      ),
-    ),
+    ...indexWants(input, observed),
     ...(data.some((w) => w.kind === 'wait')
       ? []
       : started(
