@@ -56,7 +56,7 @@ describe('a replica that a recovery without a successor stopped', () => {
     ]);
     expect(statementsOf(back, '/follow').at(-1)).toBe('START SLAVE');
     expect(becauseOf(back, '/follow')).toBe(
-      'recovery r1 found no successor and stopped it, and the primary is writable',
+      'recovery r1 stopped it, and led to no epoch, and the primary is writable',
     );
   });
 
@@ -112,7 +112,7 @@ describe('a replica that a recovery without a successor stopped', () => {
     const kept = list({ options: { restart_replicas: false } });
     expect(told(kept)).toEqual(stays);
     expect(waitOf(kept).because).toMatch(
-      /; recovery r1 found no successor and stopped it, and restart_replicas is off$/,
+      /; recovery r1 stopped it, and led to no epoch, and restart_replicas is off$/,
     );
   });
 });
