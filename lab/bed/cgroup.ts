@@ -70,6 +70,14 @@ export const createGroups = (bed: string, host: string, memoryMb: number, cpu = 
   return groups;
 };
 
+/** All hosts with a cgroup for processor time share the weight of one session. This gives them that of so many. */
+export const weighAsSessions = (sessions: number): void => {
+  const tops = trees().map((tree) => join(tree.point, 'hostkeel'));
+  const [unified, legacy] = ['cpu.weight', 'cpu.shares'].map((file) => firstExisting(tops, file));
+  if (unified !== undefined) writeFileSync(unified, String(100 * sessions));
+  else if (legacy !== undefined) writeFileSync(legacy, String(1_024 * sessions));
+};
+
 /** The exact groups of a running process below the given bed's, for another one to join it there. */
 export const groupsOf = (pid: number, bed: string): readonly string[] => {
   const lines = readFileSync(`/proc/${pid}/cgroup`, 'utf8').trim().split('\n');

@@ -1,9 +1,10 @@
 /** Beside thirty busy processes, a PostgreSQL primary's agent is killed: the next one renews the lease before the server is stopped. */
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
+import { weighAsSessions } from '../../../lab/bed/cgroup.ts';
 import { faultsOf, startLoad } from '../../../lab/client/load.ts';
 import { hurried, layCluster, postgresqlYaml } from '../../../lab/cluster/cluster.ts';
 import { cluster, shareCluster } from '../../../lab/cluster/shared.ts';
-import { shownOf } from '../../support/failover/restart.ts';
+import { delayStart, expectNoGap, shownOf } from '../../support/failover/restart.ts';
 import { untilWhole } from '../../support/postgresql/cluster.ts';
 
 shareCluster(async () => {
@@ -28,17 +29,25 @@ kill -KILL $pid
 while read -r -d '' lease </run/hostkeel/lease; [[ $lease == *pid=$pid[!0-9]* ]]; do read -rt 0.05 -u $never; lease=; done
 echo $(((\${EPOCHREALTIME/./} - from) / 1000))`;
 
-it('takes every write', async () => {
+it('takes every write, also through a restart that takes longer than a lease', async () => {
   const primary = await untilWhole(cluster.hosts);
   await primary.run(['sh', '-ec', delegate]);
   const load = await startLoad(cluster, { idle: false, watchMs: 500 });
   const start = await shownOf(primary, 'hostkeel-db', 'InvocationID');
-  await primary.run(['systemd-run', '--unit=busy', '--property=RuntimeMaxSec=40', 'sh', '-c', busy]);
+  onTestFinished(() => weighAsSessions(1));
+  weighAsSessions(30);
+  const undo = await delayStart(primary, 'hostkeel', 4);
+  await expectNoGap(load, () => primary.run(['systemctl', 'restart', '--no-block', 'hostkeel']));
+  await undo();
+  console.log('the renewer has kept the lease');
+
+  await primary.run(['systemd-run', '--unit=busy', '--property=RuntimeMaxSec=30', 'sh', '-c', busy]);
+  console.log(await primary.run(['sh', '-c', 'grep . /sys/fs/cgroup/cpu/*.slice/*/cpu.shares; :']));
   for (let round = 1; round <= 3; round++) {
-    await load.untilAcknowledged(Date.now() + 5_000, [primary]);
+    await load.untilAcknowledged(Date.now() + 4_000, [primary], 20_000);
     console.log(`the lease was renewed after ${(await primary.run(['bash', '-c', killAgent])).trim()} ms`);
   }
-  await load.untilAcknowledged(Date.now() + 5_000, [primary]);
+  await load.untilAcknowledged(Date.now() + 4_000, [primary], 20_000);
   console.log(`load: ${await primary.run(['cat', '/proc/loadavg'])}`);
   await primary.exec(['systemctl', 'stop', 'busy']);
   expect(await shownOf(primary, 'hostkeel-db', 'InvocationID')).toBe(start);

@@ -46,6 +46,8 @@ describe('hostkeel-close.service', () => {
       'DefaultDependencies=no',
       'Type=oneshot',
       'RemainAfterExit=yes',
+      'CPUWeight=5000',
+      'Nice=-15',
       `ExecStart=-/bin/rm -f /run/hostkeel/${reloadFile}`,
       'ExecStart=-/usr/bin/systemctl start --no-block --job-mode=ignore-dependencies hostkeel.shutdown.service',
       `ExecReload=-/bin/touch /run/hostkeel/${reloadFile}`,
@@ -63,4 +65,11 @@ it('who closes a server gets the processor before its agent, that before the ser
   // Where systemd divides by units, only weights count. A server has 100.
   const [first = 0, second = 0, last = 0] = units.map(numberOf('CPUWeight'));
   expect([first > second, second > 100, last < 100]).toEqual([true, true, true]);
+});
+
+it("the renewer has the agent's capabilities, without which it cannot read the agent's environment", () => {
+  const [agent, renewer] = ['hostkeel.service', 'hostkeel.renew.service'].map((unit) =>
+    lines(unit).filter((line) => line.startsWith('CapabilityBoundingSet=')),
+  );
+  expect(renewer).toEqual(agent);
 });
