@@ -16,5 +16,7 @@ export const untilOutOfSync = async (hosts: readonly Host[], replica: Host): Pro
     async () => JSON.stringify(await sets()),
     90_000,
   );
-  console.log(`${replica.name} has left the in-sync set after ${((Date.now() - began) / 1_000).toFixed(1)} s`);
+  console.log(
+    `${replica.name} has left the in-sync set after ${((Date.now() - began) / 1_000).toFixed(1)} s`,
+  );
 };

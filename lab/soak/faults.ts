@@ -19,8 +19,8 @@ import { sharedDisk } from '../cluster/shared-disk.ts';
 import { streamsFrom, untilTopologyIs } from '../cluster/standing.ts';
 import { type Fault, faults } from './fault-kinds.ts';
 import { optionsOf, sharedUsage, untilClusterReady, yamlOf } from './options.ts';
-import { standingTroubles } from './standing-troubles.ts';
 import { backUp, backupTarget, checkRestores, withBackups } from './restored-ledger.ts';
+import { standingTroubles } from './standing-troubles.ts';
 
 const usage = `usage: npm run soak -- faults [--count N] [--only TEXT] [--standing TEXT|any] [--hosts N] ${sharedUsage}`;
 
@@ -44,13 +44,22 @@ interface Strike {
 }
 
 /** The first fault is mostly the primary's. The second hits another host. */
-const pick = <T>(chance: Chance, among: readonly T[]): T => among[Math.floor(chance.number(among.length))] as T;
+const pick = <T>(chance: Chance, among: readonly T[]): T =>
+  among[Math.floor(chance.number(among.length))] as T;
 
 /** The first fault is mostly the primary's. The second hits another host. */
 const draw = (chance: Chance, kinds: Kinds, hosts: readonly Host[], primary: Host): readonly Strike[] => {
-  const first = { fault: pick(chance, kinds.first), host: chance.happens(0.7) ? primary : pick(chance, hosts), afterMs: 0 };
+  const first = {
+    fault: pick(chance, kinds.first),
+    host: chance.happens(0.7) ? primary : pick(chance, hosts),
+    afterMs: 0,
+  };
   const others = hosts.filter((host) => host !== first.host);
-  const second = { fault: pick(chance, kinds.second), host: pick(chance, others), afterMs: Math.round(chance.number(12_000)) };
+  const second = {
+    fault: pick(chance, kinds.second),
+    host: pick(chance, others),
+    afterMs: Math.round(chance.number(12_000)),
+  };
   return chance.happens(1 / 3) ? [first, second] : [first];
 };
 
@@ -73,8 +82,13 @@ const strike = async (
   await sleep(afterMs);
   const end = await fault.begin(cluster, host);
   const commitsWithin = (ms: number): Promise<boolean> =>
-    load.untilAcknowledged(Date.now() + 5_000, cluster.hosts, ms).then(() => true, () => false);
-  const commits = await (fault.briefMs === undefined ? commitsWithin(forecast ? repairMs : longestMs) : sleep(share * fault.briefMs));
+    load.untilAcknowledged(Date.now() + 5_000, cluster.hosts, ms).then(
+      () => true,
+      () => false,
+    );
+  const commits = await (fault.briefMs === undefined
+    ? commitsWithin(forecast ? repairMs : longestMs)
+    : sleep(share * fault.briefMs));
   await end();
   if (forecast !== undefined && commits !== forecast)
     throw new Error(`status foretold that this would ${forecast ? '' : 'not '}be survived`);
@@ -114,8 +128,18 @@ export const playRound = async (
   const load = await startLoad(cluster, { idle: false });
   const { troubles = [], share = 0 } = kinds.standing ?? {};
   const trouble = share > 0 && chance.happens(share) ? pick(chance, troubles) : undefined;
-  const troubled = trouble && pick(chance, hosts.filter((host) => host !== load.writer));
-  const strikes = draw(chance, kinds, hosts.filter((host) => host !== troubled), load.writer).slice(0, trouble ? 1 : 2);
+  const troubled =
+    trouble &&
+    pick(
+      chance,
+      hosts.filter((host) => host !== load.writer),
+    );
+  const strikes = draw(
+    chance,
+    kinds,
+    hosts.filter((host) => host !== troubled),
+    load.writer,
+  ).slice(0, trouble ? 1 : 2);
   const what = strikes
     .map(({ fault, host, afterMs }) => {
       const when = afterMs === 0 ? '' : `after ${(afterMs / 1_000).toFixed(1)} s `;
@@ -127,10 +151,14 @@ export const playRound = async (
   const endTrouble = troubled && (await trouble.begin(cluster, troubled));
   if (trouble !== undefined) await sleep(standingMs);
   const forecast = await forecastOf(load.writer);
-  process.stdout.write(`foretold ${forecast === undefined ? 'nothing' : forecast ? 'survival' : 'an outage'}, `);
+  process.stdout.write(
+    `foretold ${forecast === undefined ? 'nothing' : forecast ? 'survival' : 'an outage'}, `,
+  );
   const isForetold = strikes.length === 1 && strikes[0]?.fault.isLoss && strikes[0].host === load.writer;
   try {
-    await Promise.all(strikes.map((one) => strike(cluster, load, one, chance.number(1), isForetold ? forecast : undefined)));
+    await Promise.all(
+      strikes.map((one) => strike(cluster, load, one, chance.number(1), isForetold ? forecast : undefined)),
+    );
   } finally {
     await endTrouble?.();
   }
@@ -147,7 +175,13 @@ export const playRound = async (
   const moved = seen.writer !== load.writer;
   const { reason } = await topEpoch(aws);
   console.log(`${(seen.outageMs / 1_000).toFixed(1)} s without a commit${moved ? `, ${reason}` : ''}`);
-  return { what, isSingle: strikes.length === 1 && trouble === undefined, moved, gapMs: seen.outageMs, rows: seen.rows };
+  return {
+    what,
+    isSingle: strikes.length === 1 && trouble === undefined,
+    moved,
+    gapMs: seen.outageMs,
+    rows: seen.rows,
+  };
 };
 
 const spread = (title: string, rounds: readonly Round[]): string => {
@@ -179,12 +213,17 @@ export const playFaults = async (args: readonly string[]): Promise<boolean> => {
   const options = optionsOf(args, { count: '100', only: '', standing: '', hosts: '3' }, usage);
   const [{ seed, byAgents, only }, count] = [options, Number(options.count)];
   if (!(count >= 1)) throw new Error(`--count ${options.count}: must be at least 1; ${usage}`);
-  if (!['3', '5', '7'].includes(options.hosts)) throw new Error(`--hosts ${options.hosts}: must be 3, 5 or 7; ${usage}`);
+  if (!['3', '5', '7'].includes(options.hosts))
+    throw new Error(`--hosts ${options.hosts}: must be 3, 5 or 7; ${usage}`);
   const applies = ({ needsOrchestrator }: Fault): boolean => !(byAgents && needsOrchestrator);
   const [all, lasting] = [faults.filter(applies), standingTroubles.filter(applies)];
-  const troubles = lasting.filter(({ name }) => options.standing === 'any' || name.includes(options.standing));
+  const troubles = lasting.filter(
+    ({ name }) => options.standing === 'any' || name.includes(options.standing),
+  );
   if (troubles.length === 0)
-    throw new Error(`--standing ${options.standing} matches none of: ${lasting.map(({ name }) => name).join(', ')}`);
+    throw new Error(
+      `--standing ${options.standing} matches none of: ${lasting.map(({ name }) => name).join(', ')}`,
+    );
   const standing = { troubles, share: options.standing === '' ? 0.5 : 1 };
   const kinds = { first: all.filter(({ name }) => name.includes(only)), second: all, standing };
   if (kinds.first.length === 0)

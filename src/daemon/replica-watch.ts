@@ -2,9 +2,10 @@
  * Wakes the loop when a replica is lost, stops, falls behind or is back, so that the in-sync set follows within seconds (the in-sync
  * rule in docs/internals/protocol.md). It decides nothing.
  */
-import { diskReport } from '../failover/disk/report.ts';
+
 import { lastActivated } from '../cluster/record/epochs.ts';
 import { newestVoters } from '../cluster/voters/listed.ts';
+import { diskReport } from '../failover/disk/report.ts';
 import { inSyncLagSeconds } from '../failover/in-sync/fitness.ts';
 import { successorLagSeconds } from '../failover/role/voters.ts';
 import type { Clock } from '../host/clock/port.ts';
@@ -26,7 +27,10 @@ export interface ReplicaWatchDeps {
 const everyMs = 1_500;
 
 /** On a replica, its server's state; on the primary, which agents answer. Undefined unless this host votes in a lossless epoch. */
-const look = async ({ agent, peers, serving }: ReplicaWatchDeps, signal: AbortSignal): Promise<string | undefined> => {
+const look = async (
+  { agent, peers, serving }: ReplicaWatchDeps,
+  signal: AbortSignal,
+): Promise<string | undefined> => {
   const { facts } = agent;
   const record = facts && lastKnown(facts.roles)?.value;
   const opened = record && lastActivated(record);
@@ -41,14 +45,21 @@ const look = async ({ agent, peers, serving }: ReplicaWatchDeps, signal: AbortSi
   const others = voters.filter(({ instance }) => instance !== self);
   const answers = await peers(agent.config).ask(others, key, { wake: false }, { signal, deadlineMs: 1_000 });
   return answers
-.map(({ status }) => status && isFreshStatus(status) && !diskReport.ofEach(status.services).some(({ diskStalled }) => diskStalled)).join();
+    .map(
+      ({ status }) =>
+        status &&
+        isFreshStatus(status) &&
+        !diskReport.ofEach(status.services).some(({ diskStalled }) => diskStalled),
+    )
+    .join();
 };
 
 export const watchReplicas = async (deps: ReplicaWatchDeps, signal: AbortSignal): Promise<void> => {
   let before: string | undefined;
   while (!signal.aborted) {
     const now = await look(deps, signal).catch(() => before);
-    if (now !== undefined && before !== undefined && now !== before) deps.wakeups.wake("a replica's state has changed");
+    if (now !== undefined && before !== undefined && now !== before)
+      deps.wakeups.wake("a replica's state has changed");
     before = now;
     await deps.clock.sleep(everyMs, signal).catch(() => undefined);
   }

@@ -12,7 +12,9 @@ const userOrEvent = "IF(name = 'thread/sql/event_worker', 'event', user)";
  * binary data. So the Performance Schema's table is read wherever that is on. It lacks connections that have not logged in,
  * and does not show the command `Killed`. MariaDB skips the comment.
  */
-const processlistWith = (more: string): string => `(SELECT ${columns('user', more)} FROM information_schema.processlist
+const processlistWith = (
+  more: string,
+): string => `(SELECT ${columns('user', more)} FROM information_schema.processlist
   /*!80022 WHERE NOT @@global.performance_schema UNION ALL SELECT ${columns(userOrEvent, more)}
   FROM performance_schema.processlist LEFT JOIN performance_schema.threads ON processlist_id = id */) AS p`;
 

@@ -136,7 +136,11 @@ export const routeAmong = (
   const timelines = acrossFailovers(catalog, stored);
   const moment = typeof to === 'object' ? to.moment : Number.POSITIVE_INFINITY;
   if (typeof to === 'object' && moment > Date.now())
-    throw new OperatorError('unavailable', `${showMoment(moment)} is in the future`, 'choose an earlier time, or --to latest');
+    throw new OperatorError(
+      'unavailable',
+      `${showMoment(moment)} is in the future`,
+      'choose an earlier time, or --to latest',
+    );
   const named = pick(work, catalog, id, moment);
   if (id !== undefined && typeof to !== 'object')
     return {

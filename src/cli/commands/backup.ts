@@ -106,9 +106,9 @@ export const command: Command = {
     'open FOLDER [--key-file FILE]',
   ],
   about:
-    'Backups are stored at the service\'s option backup.target. They are compressed, and encrypted if\n' +
+    "Backups are stored at the service's option backup.target. They are compressed, and encrypted if\n" +
     'the secret has the key "backup-encryption". The logs are MySQL\'s binary logs, or the WAL of\n' +
-'PostgreSQL, for which pgBackRest does the work.\n\n' +
+    'PostgreSQL, for which pgBackRest does the work.\n\n' +
     '"now" backs up this host\'s server, preferably a replica, and prunes old backups according to\n' +
     'backup.keep. "logs" archives the new logs, which agent restore --to replays. "verify"\n' +
     'restores the newest backup, or the one whose id begins with ID, starts a read-only server without\n' +

@@ -25,6 +25,10 @@ export const certificateProbes = (
         if (verdict?.outcome === 'pass') return { outcome: 'ok', found: verdict.found };
         return verdict === undefined
           ? { outcome: 'warn', found: 'not checked: TLS is not in use', remedy: `agent check ${name}` }
-          : { outcome: 'warn', found: verdict.because, remedy: `see ${profile === 'mysql' ? docPage('mysql/tls') : docPage('postgresql/tls')}` };
+          : {
+              outcome: 'warn',
+              found: verdict.because,
+              remedy: `see ${profile === 'mysql' ? docPage('mysql/tls') : docPage('postgresql/tls')}`,
+            };
       },
     }));

@@ -3,12 +3,12 @@
  * For status, checks and the drill: no role rests on it. Pure.
  */
 
-import { diskReport } from '../disk/report.ts';
 import { activationOf } from '../../cluster/record/epochs.ts';
 import { newestVoters } from '../../cluster/voters/listed.ts';
 import type { PeerStatus } from '../../model/peer.ts';
 import { staleAfterMs } from '../../model/report.ts';
 import type { ClaimEntry, RoleRecord, Voter } from '../../model/roles.ts';
+import { diskReport } from '../disk/report.ts';
 import { unfitText } from '../in-sync/fitness.ts';
 import { mutedIn, outsideSet } from '../in-sync/set.ts';
 import { witnessesOf } from '../lossless/witnesses.ts';
@@ -155,10 +155,10 @@ export const unableReplicas = (reports: Reports): readonly Acknowledger[] =>
       reportOf(reports, voter) === undefined ||
       lacksData(reported) ||
       statusOf(reports, voter)?.paused === true;
-    const cannotWrite = reported.inSync?.unfit === 'full' || diskReport.anyAge(statusOf(reports, voter), reports.service).diskStalled;
-    return (reported.passive !== undefined || cannotWrite ||
-      (isStuck && acknowledges !== true && !soon)
-    );
+    const cannotWrite =
+      reported.inSync?.unfit === 'full' ||
+      diskReport.anyAge(statusOf(reports, voter), reports.service).diskStalled;
+    return reported.passive !== undefined || cannotWrite || (isStuck && acknowledges !== true && !soon);
   });
 
 export interface WitnessCount {

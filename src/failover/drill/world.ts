@@ -38,7 +38,9 @@ const durabilityOf = (
   { durability: report, inSync }: ServerReport,
   { closedEpochs }: PeerStatus,
 ): Pick<RoleInput, 'durability'> =>
-  report === undefined ? {} : { durability: { option: report.wanted, report, released: closedEpochs, ...(inSync && { inSync }) } };
+  report === undefined
+    ? {}
+    : { durability: { option: report.wanted, report, released: closedEpochs, ...(inSync && { inSync }) } };
 
 /** The server once it has applied its relay log. */
 const applied = ({ executed, durability }: ServerReport): ServerPatch => ({

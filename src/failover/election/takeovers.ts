@@ -35,4 +35,3 @@ export const unleased = (record: RoleRecord): readonly string[] => {
     .filter(({ instance }) => !holders.includes(instance))
     .map(({ address }) => address);
 };
-

@@ -1,5 +1,5 @@
 /** The primary's next change of the in-sync set (the in-sync rule in docs/internals/protocol.md). Pure. */
-import { diskReport } from '../disk/report.ts';
+
 import { isDeepStrictEqual } from 'node:util';
 import { quorumOf } from '../../cluster/members/digest.ts';
 import { lastActivated, sameHolder } from '../../cluster/record/epochs.ts';
@@ -7,6 +7,7 @@ import { newestVoters } from '../../cluster/voters/listed.ts';
 import { lastKnown } from '../../model/reading.ts';
 import { isUnobserved } from '../../model/report.ts';
 import type { Voter, VotersEntry } from '../../model/roles.ts';
+import { diskReport } from '../disk/report.ts';
 import { unionOf } from '../lossless/testimony.ts';
 import { freshServer, serverReport } from '../role/server-report.ts';
 import type { RoleInput } from '../role/types.ts';
@@ -91,7 +92,8 @@ const notedBy = ({ input, set }: Context, instance: string) => {
 
 const isOnMajority = (context: Context): boolean =>
   context.set.voters === context.list.number &&
-  context.replicas.filter((one) => notedBy(context, one).has).length + 1 >= quorumOf(context.list.members.length);
+  context.replicas.filter((one) => notedBy(context, one).has).length + 1 >=
+    quorumOf(context.list.members.length);
 
 /** Whether enough replicas that stay have all that the leaving ones may have acknowledged. */
 const isHandedOver = (context: Context): boolean => {
@@ -151,11 +153,14 @@ const decide = (context: Context, before: UnfitSince): InSyncDecision => {
   const lockDueOf = (one: string): number =>
     dueOf(one) + (peerOf(input, one)?.status === undefined ? 0 : inSyncPatienceMs.confirming);
   const isLocked = (one: string): boolean =>
-    [...set.out, ...set.leaving, ...primary.shutOut].includes(one) || (unfit.includes(one) && lockDueOf(one) <= now);
+    [...set.out, ...set.leaving, ...primary.shutOut].includes(one) ||
+    (unfit.includes(one) && lockDueOf(one) <= now);
   const locked = set.unconfirmed.filter((one) => isLocked(one) && !isTerminated(input, one));
   const dues = [
     ...(mayShrink || set.muted.length > 0 ? without(unfit, set.muted).map(dueOf) : []),
-    ...without(set.unconfirmed, locked).filter((one) => unfit.includes(one)).map(lockDueOf),
+    ...without(set.unconfirmed, locked)
+      .filter((one) => unfit.includes(one))
+      .map(lockDueOf),
   ].filter((due) => due > now);
   const waiting = dues.length > 0 ? without(unfit, set.muted) : [];
   return {
@@ -180,6 +185,9 @@ export const decideInSync = (
   const noted = input.durability?.inSync?.set;
   if (input.acknowledged?.epoch !== opened.epoch || (noted?.epoch ?? 0) > opened.epoch) return undefined;
   const set = noted?.epoch === opened.epoch ? noted : everyVoter(opened.epoch, list.number);
-  const replicas = without(list.members.map(({ instance }) => instance), [input.self.instance]);
+  const replicas = without(
+    list.members.map(({ instance }) => instance),
+    [input.self.instance],
+  );
   return decide({ input, primary, list, set, replicas, acks: opened.lossless.acks }, unfitSince);
 };

@@ -105,10 +105,10 @@ const writableWithoutEpoch = (input: RoleInput, top: ClaimEntry, claimed: number
   // A running takeover may make its successor writable after that host has reported.
   const mayRun = isArbiterDown || (isElected && concerned.some(({ endedAt }) => endedAt === undefined));
   const chained = mayRun ? chainedTo(input, record) : [];
-  
+
   return [...new Set([...named, ...chained, ...(isArbiterDown ? unleased(record) : [])])]
     .filter((address) => address !== input.self.address && address !== predecessorOf(input, record, top))
-    
+
     .filter((address) => {
       const instance = voters.find((voter) => voter.address === address)?.instance;
       if (instance === undefined) return !isTerminatedAt(input, address);

@@ -2,8 +2,7 @@
  * Proves that this server has every commit that the old primary acknowledged (the successor rule in docs/internals/protocol.md).
  * That is checked before the claim, and again before the activation: only then can the reports no longer change. Pure.
  */
-import { quorumOf } from '../../cluster/members/digest.ts';
-import { nameOfVoter } from '../../cluster/members/digest.ts';
+import { nameOfVoter, quorumOf } from '../../cluster/members/digest.ts';
 import { lastActivated, sameHolder } from '../../cluster/record/epochs.ts';
 import type { ClaimEntry, Handover, RoleRecord, Voter } from '../../model/roles.ts';
 import { isElecting } from '../election/move.ts';
@@ -11,7 +10,14 @@ import { addressOf } from '../role/address.ts';
 import { type RoleDecision, type RoleInput, wait } from '../role/types.ts';
 import { recordStatusOf } from '../role/voters.ts';
 import { unionOf } from './testimony.ts';
-import { abstainersOf, isRelayed, receivedIn, type VoterReport, type VoterReports, voterReportsIn } from './voter-reports.ts';
+import {
+  abstainersOf,
+  isRelayed,
+  receivedIn,
+  type VoterReport,
+  type VoterReports,
+  voterReportsIn,
+} from './voter-reports.ts';
 import { witnessesOf } from './witnesses.ts';
 
 export interface Evidence {
@@ -79,7 +85,8 @@ export const evidenceOf = (input: RoleInput, record: RoleRecord, claimed?: numbe
   const missing = unionOf(...ahead.map(setOf));
   const out = replicas.filter(({ isOut }) => isOut).map(({ voter }) => voter);
   // Until it has acknowledged the claim, a voter can still help the old primary to widen the set.
-  const isSetFinal = out.length === 0 || reports.keepers.filter(knowsClaim).length >= quorumOf(replicas.length + 1);
+  const isSetFinal =
+    out.length === 0 || reports.keepers.filter(knowsClaim).length >= quorumOf(replicas.length + 1);
   const witnesses = witnessesOf(
     record,
     opened,
@@ -98,7 +105,9 @@ export const evidenceOf = (input: RoleInput, record: RoleRecord, claimed?: numbe
     replicas,
     receiving: replicas.filter((r) => {
       if (r.isOut) return !isSetFinal && !knowsClaim(r.voter);
-      return abstainers.includes(r.voter) ? !knowsClaim(r.voter) : receivedIn(r, epoch) !== undefined && !isFinal(r);
+      return abstainers.includes(r.voter)
+        ? !knowsClaim(r.voter)
+        : receivedIn(r, epoch) !== undefined && !isFinal(r);
     }),
     missing,
     isSetFinal,
@@ -141,7 +150,8 @@ export const untilProved = (
   if (evidence === undefined || evidence.complete !== undefined || !evidence.relayed) return undefined;
   const { primary, replicas, receiving, missing, absent } = evidence;
   const others = receiving.filter(({ voter }) => voter.instance !== input.self.instance);
-  if (others.length > 0 || !evidence.isSetFinal) return wait('the other replicas report what they received', names(others), whatFor);
+  if (others.length > 0 || !evidence.isSetFinal)
+    return wait('the other replicas report what they received', names(others), whatFor);
   if (absent.length > 0 && evidence.isClosing)
     return wait(
       'the old primary reports that it has released its epoch',

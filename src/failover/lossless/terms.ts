@@ -1,13 +1,11 @@
 /** Decides whether the epoch that this server claims is lossless (the durability rule in docs/internals/protocol.md). Pure. */
 
-
-import { originOf } from './origin.ts';
 import { quorumOf } from '../../cluster/members/digest.ts';
 import { highestClaim, lastActivated } from '../../cluster/record/epochs.ts';
 import type { ClaimEntry, Origin, RoleRecord, VotersEntry } from '../../model/roles.ts';
 import { freshServer } from '../role/server-report.ts';
 import type { RoleDecision, RoleInput } from '../role/types.ts';
-import { leastVoters, wantedDurability } from './origin.ts';
+import { leastVoters, originOf, wantedDurability } from './origin.ts';
 
 type Terms = ClaimEntry['lossless'];
 
@@ -18,7 +16,12 @@ const twoAcksDefaults = 5;
  * Acknowledgements per commit. Any majority must be able to commit. Four voters keep what they have, because a list has that size
  * while a host is replaced.
  */
-const acksOf = ({ durability }: RoleInput, origin: Origin | undefined, { members }: VotersEntry, before = 1): number => {
+const acksOf = (
+  { durability }: RoleInput,
+  origin: Origin | undefined,
+  { members }: VotersEntry,
+  before = 1,
+): number => {
   const wanted = members.length === 4 ? before : quorumOf(members.length) - 1;
   const most = (origin?.defaults ?? 0) >= twoAcksDefaults ? (durability?.mostAcks ?? 1) : 1;
   return Math.max(1, Math.min(wanted, most));

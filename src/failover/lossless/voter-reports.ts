@@ -2,10 +2,11 @@
  * Reads the old primary's and the replicas' reports while the primary moves (the successor rule in docs/internals/protocol.md).
  * Pure.
  */
-import type { SetKeeper } from '../in-sync/set.ts';
-import { outsideSet } from '../in-sync/set.ts';
+
 import { newestVoters } from '../../cluster/voters/listed.ts';
 import type { ClaimEntry, RoleRecord, Voter } from '../../model/roles.ts';
+import type { SetKeeper } from '../in-sync/set.ts';
+import { outsideSet } from '../in-sync/set.ts';
 import { freshServer } from '../role/server-report.ts';
 import type { Gtids, RoleInput } from '../role/types.ts';
 import type { DurabilityReport } from './report.ts';
@@ -43,7 +44,9 @@ export interface VoterReports {
 export const voterReportsOf = (
   input: Pick<RoleInput, 'peers' | 'service'>,
   own: VoterReport,
-  record: RoleRecord, opened: ClaimEntry): VoterReports => {
+  record: RoleRecord,
+  opened: ClaimEntry,
+): VoterReports => {
   const [list, { holder, epoch }] = [newestVoters(record), opened];
   const all = (list?.members ?? []).map(
     (voter): VoterReport =>
@@ -53,7 +56,11 @@ export const voterReportsOf = (
     ({ voter, server }) => voter.instance === holder.instance && server === holder.server,
   );
   const { fenced, fencedWith } = primary?.durability ?? {};
-  const out = outsideSet(opened, list, (instance) => all.find(({ voter }) => voter.instance === instance) ?? {});
+  const out = outsideSet(
+    opened,
+    list,
+    (instance) => all.find(({ voter }) => voter.instance === instance) ?? {},
+  );
   return {
     primary:
       primary && fenced === epoch && fencedWith !== undefined
@@ -83,7 +90,10 @@ export const voterReportsIn = (input: RoleInput, record: RoleRecord, opened: Cla
 };
 
 /** Outside the in-sync set, a replica counts only once it has applied everything: what it has beyond the successor would be errant. */
-export const receivedIn = ({ durability, isOut, received }: VoterReport, epoch: number): DurabilityReport['received'] =>
+export const receivedIn = (
+  { durability, isOut, received }: VoterReport,
+  epoch: number,
+): DurabilityReport['received'] =>
   durability?.received?.epoch === epoch && (!isOut || (durability.received.final && received === 'applied'))
     ? durability.received
     : undefined;
@@ -102,7 +112,9 @@ export const abstainersOf = (
     .filter(({ durability }) => durability?.witness?.epoch === epoch)
     .map((one) => unionOf(one.executed, receivedIn(one, epoch)?.gtids));
   const abstains = ({ durability, executed }: VoterReport): boolean =>
-    durability?.abstains === epoch && executed !== undefined && witnessed.some((set) => contains(set, executed));
+    durability?.abstains === epoch &&
+    executed !== undefined &&
+    witnessed.some((set) => contains(set, executed));
   return replicas.filter((one) => one.isOut === true || abstains(one)).map(({ voter }) => voter);
 };
 

@@ -1,5 +1,5 @@
 /** What an agent publishes about its database server, on which the other agents base their decisions. Pure. */
-import { inSyncShape } from '../in-sync/set.ts';
+
 import * as z from 'zod';
 import { serviceReport } from '../../cluster/reports/service.ts';
 import { field } from '../../model/fields.ts';
@@ -7,6 +7,7 @@ import type { PeerAnswer, PeerStatus } from '../../model/peer.ts';
 import { peerStatus } from '../../model/peer.ts';
 import type { ReportOf, ServiceReports } from '../../model/report.ts';
 import { declareReport } from '../../model/report.ts';
+import { inSyncShape } from '../in-sync/set.ts';
 import { durabilityShape } from '../lossless/report.ts';
 export const serverReport = declareReport('A replicated database server', {
   dialect: field.text('mariadb, mysql or postgresql'),
@@ -34,10 +35,10 @@ export const serverReport = declareReport('A replicated database server', {
     .describe(
       'what its applier has left once nothing more arrives, with an estimate or for how long it has stood still',
     ),
-  durability: durabilityShape.describe(
-    'its part in durable commits; absent if it does not answer',
+  durability: durabilityShape.describe('its part in durable commits; absent if it does not answer'),
+  inSync: inSyncShape.describe(
+    'its part in the in-sync set; absent: an older agent, which acknowledges unasked',
   ),
-  inSync: inSyncShape.describe('its part in the in-sync set; absent: an older agent, which acknowledges unasked'),
   port: field.number('the port of the server'),
   elects: z
     .enum(['first', 'backstop'])

@@ -1,6 +1,5 @@
 /** Decides whether a requested switchover may run, to which replica, and what will happen (docs/failover.md). Pure. */
 
-import { isTerminated } from '../role/voters.ts';
 import { nameOfVoter, quorumOf } from '../../cluster/members/digest.ts';
 import { clusterPause, describeClusterPause } from '../../cluster/pause.ts';
 import { acknowledgedUnder, activationOf, highestClaim } from '../../cluster/record/epochs.ts';
@@ -12,7 +11,16 @@ import type { RoleRecord, Voter } from '../../model/roles.ts';
 import type { Objection, Place, SwitchoverDecision } from '../../model/switchover.ts';
 import { isRunning, successorOf, unsettled } from '../role/evidence.ts';
 import { serverReport, serviceOf } from '../role/server-report.ts';
-import { publishedOf, type SwitchoverInput, type SwitchoverSnapshot, seenAt, statusesOf, viewBeside, viewOfAgents } from './snapshot.ts';
+import { isTerminated } from '../role/voters.ts';
+import {
+  publishedOf,
+  type SwitchoverInput,
+  type SwitchoverSnapshot,
+  seenAt,
+  statusesOf,
+  viewBeside,
+  viewOfAgents,
+} from './snapshot.ts';
 import { decideTarget, withErrant } from './target.ts';
 
 const unknown = (because: string, remedy: string) => ({
@@ -147,7 +155,8 @@ export const moving = (
 const unaccounted = (snapshot: SwitchoverSnapshot): readonly Objection[] => {
   const { byAgents, facts, list } = snapshot;
   const silent = list.members.filter(
-    ({ instance }) => publishedOf(snapshot, instance).readOnly === undefined && !isTerminated(facts, instance),
+    ({ instance }) =>
+      publishedOf(snapshot, instance).readOnly === undefined && !isTerminated(facts, instance),
   );
   if (!byAgents || facts.arbiter?.kind !== 'unknown' || silent.length === 0) return [];
   const names = silent.map(nameOfVoter).join(', ');
@@ -281,8 +290,13 @@ export const decideSwitchover = (input: SwitchoverInput): SwitchoverDecision => 
   const against =
     record === undefined
       ? []
-      : [...vetoed(snapshot),
-    ...unaccounted(snapshot), ...moving(record, snapshot), ...aboutPrimary(snapshot), ...quorum(snapshot)];
+      : [
+          ...vetoed(snapshot),
+          ...unaccounted(snapshot),
+          ...moving(record, snapshot),
+          ...aboutPrimary(snapshot),
+          ...quorum(snapshot),
+        ];
   const to = decideTarget(snapshot);
   const reasons = 'instance' in to ? against : [...against, ...to.reasons];
   if (!('instance' in to) || reasons.length > 0) return { kind: 'refuse', reasons };

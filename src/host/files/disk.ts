@@ -138,7 +138,8 @@ export const diskFiles = (options: DiskOptions): DiskFiles => {
     exists: (path) => explained('look at', path, async () => isThere(await locate(path))),
     changedAt: (path, link) =>
       explained('look at', path, async () => changedAt(await locate(path), link?.follow)),
-    createdAt: (path) => explained('look at', path, async () => (await statOf(await locate(path)))?.birthtimeMs),
+    createdAt: (path) =>
+      explained('look at', path, async () => (await statOf(await locate(path)))?.birthtimeMs),
     fingerprint: (content) => sha256(reveal(content)),
     keep: (path) =>
       explained('keep the previous version of', path, async () =>

@@ -19,13 +19,18 @@ export const isStartRunning = (unit: string, invocation: string, root = ''): boo
 /** By hierarchy. */
 const cgroupsOf = (pid: string, root: string): ReadonlyMap<string, string> => {
   const text = orNothing(() => readFileSync(`${root}/proc/${pid}/cgroup`, 'utf8')) ?? '';
-  return new Map([...text.matchAll(/^(\d+:[^:\n]*):(.*)$/gm)].map(([, hierarchy = '', path = '']) => [hierarchy, path]));
+  return new Map(
+    [...text.matchAll(/^(\d+:[^:\n]*):(.*)$/gm)].map(([, hierarchy = '', path = '']) => [hierarchy, path]),
+  );
 };
 
 /** Only slices may lie above the unit: a container on this host can have a unit of the same name. */
 export const processesOf = (unit: string, root = ''): readonly number[] => {
   // systemd puts itself into init.scope in the hierarchy by which it tracks processes. Another may be mounted, and unused.
-  const [hierarchy, scope] = [...cgroupsOf('1', root)].find(([name, path]) => /^0:$|:name=systemd$/.test(name) && path.endsWith('/init.scope')) ?? [];
+  const [hierarchy, scope] =
+    [...cgroupsOf('1', root)].find(
+      ([name, path]) => /^0:$|:name=systemd$/.test(name) && path.endsWith('/init.scope'),
+    ) ?? [];
   if (hierarchy === undefined || scope === undefined) return [];
   const top = scope.replace(/\/init\.scope$/, '');
   const isOfUnit = (pid: string): boolean => {

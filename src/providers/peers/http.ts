@@ -125,9 +125,11 @@ const goneMs = 30;
 /** The errors for a host without power, once ARP has given up. A host that refuses the connection is up. */
 const absent = new Set(['EHOSTUNREACH', 'EHOSTDOWN', 'ENETUNREACH']);
 
-const codeOf = ({ cause }: ProviderError): string => (cause instanceof Error && 'code' in cause ? String(cause.code) : '');
+const codeOf = ({ cause }: ProviderError): string =>
+  cause instanceof Error && 'code' in cause ? String(cause.code) : '';
 
-const isUnreachable = (error: ProviderError): boolean => error.fault === 'timeout' || absent.has(codeOf(error));
+const isUnreachable = (error: ProviderError): boolean =>
+  error.fault === 'timeout' || absent.has(codeOf(error));
 
 /** Rejects only if the caller aborts. A peer that does not answer gets a `because` instead of a status. */
 export const createHttpPeers = ({ http, port, asker = newAsker() }: HttpPeersOptions): Peers => {

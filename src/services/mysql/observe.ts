@@ -1,8 +1,6 @@
 /** Observes this host's server: its binary, unit, data directory, and its state over the local socket. */
 
 import { lastActivated } from '../../cluster/record/epochs.ts';
-import { readLockout } from './replication/lockout.ts';
-import { replicationUsers } from './replication/desired/in-sync.ts';
 import type { BaseFacts, ProfileInput, ServicePorts } from '../../engine/profile/profile.ts';
 import type { CallContext } from '../../model/call.ts';
 import { ProviderError } from '../../model/errors.ts';
@@ -15,7 +13,13 @@ import { observeLacking } from './backup/lacking.ts';
 import { observeLeftCopy, observeLogs, observeTimers } from './backup/observe.ts';
 import { observeContents } from './contents/observe.ts';
 import { observeLeftOut } from './datadir/clones.ts';
-import { copyTool, isPrimaryUnreachable, observeCopy, observeReach, observeSource } from './datadir/copies.ts';
+import {
+  copyTool,
+  isPrimaryUnreachable,
+  observeCopy,
+  observeReach,
+  observeSource,
+} from './datadir/copies.ts';
 import { removingUnit } from './datadir/desired/removal.ts';
 import { observeIndexes } from './datadir/indexes.ts';
 import { isFetched } from './datadir/marker.ts';
@@ -29,8 +33,10 @@ import { type MysqlOptions, packagesOf } from './options.ts';
 import { observeTurn } from './readers/observe.ts';
 import { observeKilledCommits } from './rejoin/killed-commits.ts';
 import { observeApplierBlockers, observeBlockers } from './replication/blockers.ts';
-import { observeEquipment } from './replication/equipment.ts';
+import { replicationUsers } from './replication/desired/in-sync.ts';
 import type { Seen } from './replication/durability.ts';
+import { observeEquipment } from './replication/equipment.ts';
+import { readLockout } from './replication/lockout.ts';
 import { observeWitness } from './replication/observe-witness.ts';
 import { watchedSince } from './replication/watched.ts';
 import { readServerState } from './server-state.ts';
@@ -145,7 +151,9 @@ const observeLockout = async (
   const record = lastKnown(base.roles)?.value;
   const isHolder = record !== undefined && lastActivated(record)?.holder.server === marker.server;
   const users = isHolder ? replicationUsers(base, server) : undefined;
-  const lockout = await attempt(base.at, () => readLockout(sql, { dialect: dialect.name, socket, users }, ctx));
+  const lockout = await attempt(base.at, () =>
+    readLockout(sql, { dialect: dialect.name, socket, users }, ctx),
+  );
   return lockout.kind === 'known' ? { lockout: lockout.value } : {};
 };
 
@@ -248,7 +256,14 @@ export const observe = async (
             killedCommits: observeKilledCommits(ports.sql, options.socket, run.start, whole.value),
           }),
           ...(isMember && { equipment: observeEquipment(ports.sql, options.socket, base.at.mono) }),
-          ...(isMember && (await observeLockout(options, base, ports, { dialect, marker: marker.value, server: whole.value }, ctx))),
+          ...(isMember &&
+            (await observeLockout(
+              options,
+              base,
+              ports,
+              { dialect, marker: marker.value, server: whole.value },
+              ctx,
+            ))),
           lacking: await observeLacking(input, base, ports),
           ...(marker?.kind === 'ok'
             ? await observeWitness(

@@ -1,6 +1,5 @@
 /** The types of one observation of this host's server. Whatever could not be read is unknown, with the reason. */
 
-
 import type { SecurityModule } from '../../model/confinement.ts';
 import type { CopyProgress } from '../../model/copy.ts';
 import type { Reading } from '../../model/reading.ts';

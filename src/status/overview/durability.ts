@@ -1,5 +1,5 @@
 /** What a cluster does to keep its commits: what is in force, what that gives up, and whether commits wait. Pure. */
-import { runCycle } from './remedies.ts';
+
 import { type Acknowledgers, acknowledgersOf, countWitnesses } from '../../failover/drill/acknowledgers.ts';
 import { isNewCluster } from '../../failover/lossless/origin.ts';
 import type { DurabilityReport } from '../../failover/lossless/report.ts';
@@ -8,6 +8,7 @@ import type { OverviewDurability } from '../../model/overview.ts';
 import { type Cause, type Finding, on } from './causes.ts';
 import { awaitsSemiSync, type DurabilityInput, reportOf } from './durability-remarks.ts';
 import { onHost, problemOf } from './input.ts';
+import { runCycle } from './remedies.ts';
 import { publishedByHost } from './server-problems.ts';
 import { failsCheck } from './servers.ts';
 

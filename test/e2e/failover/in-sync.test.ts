@@ -1,7 +1,13 @@
 /** A replica is in maintenance, full or cut off, and then the primary is lost: the cluster goes on without a person. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Host } from '../../../lab/bed/index.ts';
-import { agentYaml, type Cluster, layCluster, postgresqlYaml, withoutOrchestrator } from '../../../lab/cluster/cluster.ts';
+import {
+  agentYaml,
+  type Cluster,
+  layCluster,
+  postgresqlYaml,
+  withoutOrchestrator,
+} from '../../../lab/cluster/cluster.ts';
 import { attachDataDisks, dataPathOf } from '../../../lab/cluster/data-disks.ts';
 import { untilOutOfSync } from '../../../lab/cluster/in-sync.ts';
 import { sentenceOf, sql, untilAnswered, writableHostsOf } from '../../../lab/cluster/look.ts';
@@ -9,8 +15,10 @@ import { unitOf } from '../../../lab/cluster/server.ts';
 import { patiently, underLoad } from '../../support/postgresql/cluster.ts';
 
 const acknowledgers = {
-  mariadb: "SELECT variable_value  FROM information_schema.global_status WHERE variable_name = 'rpl_semi_sync_master_clients'",
-  mysql: "SELECT variable_value FROM performance_schema.global_status WHERE variable_name = 'rpl_semi_sync_source_clients'",
+  mariadb:
+    "SELECT variable_value  FROM information_schema.global_status WHERE variable_name = 'rpl_semi_sync_master_clients'",
+  mysql:
+    "SELECT variable_value FROM performance_schema.global_status WHERE variable_name = 'rpl_semi_sync_source_clients'",
   postgresql: 'SELECT count(*)  FROM pg_stat_replication WHERE sync_priority > 0',
 };
 
@@ -52,7 +60,12 @@ describe.each([
       const isTrying = async () =>
         server !== 'postgresql'
           ? /Access denied|locked/.test(await sql(away, 'SHOW REPLICA STATUS'))
-          : (await sql(primary, 'SELECT pid FROM pg_stat_replication WHERE flush_lsn IS NOT NULL AND sync_priority = 0')).length > 0;
+          : (
+              await sql(
+                primary,
+                'SELECT pid FROM pg_stat_replication WHERE flush_lsn IS NOT NULL AND sync_priority = 0',
+              )
+            ).length > 0;
       await expect.poll(isTrying, patiently).toBe(true);
       expect(await countOn(primary)).toBe(1);
       await load.untilAcknowledged(Date.now(), [primary]);

@@ -120,6 +120,8 @@ describe.each<ServerName>(['mariadb', 'mysql'])('moving in from %s', (server) =>
 
   it('follows through the loss of its primary, and through a switchover', async () => {
     const lost = primary;
+    // As a power loss leaves it by chance.
+    await lost.run(['sh', '-c', 'truncate -cs0 /var/lib/mysql/master-hostkeel_source.info; sync']);
     await lost.pullPlug();
     await untilFollowed(ledger, others());
     await lost.boot('started');

@@ -1,6 +1,5 @@
 /** The built launcher as hostkeel-close.service runs it, with a lease, a server and a systemctl of the test's choice. */
-import { createConnection } from 'mysql2/promise';
-import { vi } from 'vitest';
+
 import { type ChildProcess, execFile, execFileSync, spawn } from 'node:child_process';
 import {
   copyFileSync,
@@ -15,6 +14,8 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { createConnection } from 'mysql2/promise';
+import { vi } from 'vitest';
 import { ensureBuild } from '../../../lab/build.ts';
 import { tmpfsLease } from '../../../src/host/lease/tmpfs.ts';
 import { bootTimeMs } from '../../../src/host/native/boottime.ts';

@@ -36,7 +36,9 @@ const typeOf = (schema: Schema): string => {
   if (schema.enum !== undefined) return schema.enum.map((value) => `\`${value}\``).join(', ');
   if (schema.type === 'array') return 'list';
   const names = Object.entries(schema.properties ?? {}).filter(([, one]) => !(one as Schema).description);
-  return names.length > 0 ? `{ ${names.map(([name]) => name).join(', ')} }` : [schema.type ?? 'object'].flat().join(' or ');
+  return names.length > 0
+    ? `{ ${names.map(([name]) => name).join(', ')} }`
+    : [schema.type ?? 'object'].flat().join(' or ');
 };
 
 /** A field of an object has a row of its own if it has a meaning of its own. */
@@ -61,7 +63,9 @@ export const reportsPage = async (): Promise<string> => {
   const sections = (kind: Declaration['kind']): readonly string[] =>
     all
       .filter((one) => one.kind === kind)
-      .toSorted((a, b) => `${a.key} ${a.file} ${a.about}`.localeCompare(`${b.key} ${b.file} ${b.about}`, 'en'))
+      .toSorted((a, b) =>
+        `${a.key} ${a.file} ${a.about}`.localeCompare(`${b.key} ${b.file} ${b.about}`, 'en'),
+      )
       .flatMap(sectionOf);
   return page('Reports and notes', [
     'Every field may be absent, as it is from an earlier release. A field of the wrong type reads as absent, and loses only itself.',

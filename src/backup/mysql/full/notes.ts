@@ -2,15 +2,15 @@
  * The state that a scheduled backup run saves for the daemon and for the next run. Pure. `now` is by this host's clock, in
  * ms since 1970.
  */
-import { firstNotes } from '../../../model/backup-status.ts';
+
 import type { Schedule } from '../../../model/backup.ts';
 import type { BackupJobStatus } from '../../../model/backup-status.ts';
+import { firstNotes } from '../../../model/backup-status.ts';
 import { isWithinRest } from '../../../model/job-status.ts';
 import { backupPollMs, hostStatusTtlMs, type TargetObservation } from './election.ts';
 
 /** The pause after a failure, ms. Other hosts get time to take over, and a full disk or link is not refilled at once. */
 const restOf = ({ every }: Schedule): number => Math.max(every / 8, 2 * backupPollMs);
-
 
 export const isResting = (status: BackupJobStatus, schedule: Schedule, now: number): boolean =>
   isWithinRest(status, restOf(schedule), now);

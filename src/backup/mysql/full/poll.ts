@@ -1,10 +1,10 @@
 /** One poll of the backup target: this host publishes its state, reads the other hosts' states, and notes the result. */
 import type { BackupJobStatus } from '../../../model/backup-status.ts';
 import type { Notes } from '../../../model/job-status.ts';
-import { aloneSince, isAloneForLong, seenFrom } from './notes.ts';
 import type { SourceEligibility } from '../servers/source.ts';
 import type { BackupCatalog } from './catalog.ts';
 import { type BackupCandidate, exchangeHostStates, type TargetObservation } from './election.ts';
+import { aloneSince, isAloneForLong, seenFrom } from './notes.ts';
 
 /** Why this server is not backed up now, in words for the operator. */
 const idleReason = (part: SourceEligibility, isTurn: boolean): string | undefined => {

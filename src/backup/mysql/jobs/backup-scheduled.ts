@@ -1,17 +1,22 @@
 /** `agent backup now --due`, run by a timer on every host. One host makes the backup that is due; each notes what it saw. */
 
-import { firstNotes } from '../../../model/backup-status.ts';
 import type { Schedule } from '../../../model/backup.ts';
-import { type BackupJobStatus, backupStatusFile } from '../../../model/backup-status.ts';
+import { type BackupJobStatus, backupStatusFile, firstNotes } from '../../../model/backup-status.ts';
 import { OperatorError } from '../../../model/errors.ts';
 import { unseen } from '../../../model/job-status.ts';
 import type { BackupOptions } from '../../backups.ts';
 import type { BackupReport } from '../../report/backup.ts';
-import { backupFailed, backupPostponed, begun, isResting, made } from '../full/notes.ts';
 import { holding, takeLock, unlessTaken } from '../../runner/job.ts';
 import { isUpTo } from '../binlogs/point.ts';
-import { type BackupCandidate, begunAt, isDue, publishHostState, type TargetObservation } from '../full/election.ts';
+import {
+  type BackupCandidate,
+  begunAt,
+  isDue,
+  publishHostState,
+  type TargetObservation,
+} from '../full/election.ts';
 import { isUndecryptable } from '../full/key-changes.ts';
+import { backupFailed, backupPostponed, begun, isResting, made } from '../full/notes.ts';
 import { renewObstacles } from '../full/obstacles.ts';
 import { pollBackupTarget } from '../full/poll.ts';
 import { abortIfStalled, type StallWatch } from '../full/stall.ts';

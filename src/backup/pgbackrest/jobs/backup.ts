@@ -1,9 +1,9 @@
 /** `agent backup now | logs | list` with pgBackRest. Each backup leaves a note for the agent's check. */
 
-import { firstNotes } from '../../../model/backup-status.ts';
 import { messageOf } from '../../../lib/message.ts';
 import { counted } from '../../../lib/style.ts';
 import type { BackupJobStatus } from '../../../model/backup-status.ts';
+import { firstNotes } from '../../../model/backup-status.ts';
 import { OperatorError } from '../../../model/errors.ts';
 import type { BackupReport } from '../../report/backup.ts';
 import { runJob } from '../../runner/job.ts';

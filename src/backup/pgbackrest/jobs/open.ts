@@ -1,10 +1,10 @@
 /** Opens a service's pgBackRest repository, and names the jobs on it. */
 
-import { firstNotes } from '../../../model/backup-status.ts';
 import { withPeersProofs } from '../../../cluster/reports/backups.ts';
 import type { openAgent } from '../../../daemon/wiring/open.ts';
 import { backupPeersOf } from '../../../failover/members/backup-turn.ts';
 import type { BackupJobStatus } from '../../../model/backup-status.ts';
+import { firstNotes } from '../../../model/backup-status.ts';
 import type { Paths } from '../../../model/config.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Repository } from '../../../model/repository.ts';

@@ -26,10 +26,14 @@ export const inSyncNote = declareNote('<service>.in-sync', 'The newest in-sync s
   incarnation: field.text('to which the epoch belongs'),
 });
 
-export const unfitNote = declareNote('<service>.unfit', 'On the primary: the replicas that are not fit to acknowledge', {
-  start: field.text("the epoch, and systemd's id of the server's start"),
-  since: z.record(z.string(), z.number()).describe('by instance, ms since boot'),
-});
+export const unfitNote = declareNote(
+  '<service>.unfit',
+  'On the primary: the replicas that are not fit to acknowledge',
+  {
+    start: field.text("the epoch, and systemd's id of the server's start"),
+    since: z.record(z.string(), z.number()).describe('by instance, ms since boot'),
+  },
+);
 
 export const notedSet = (facts: BaseFacts, service: string): InSyncSet | undefined => {
   const noted = currentNote(facts, inSyncNote(service));
@@ -40,7 +44,10 @@ export const notedSet = (facts: BaseFacts, service: string): InSyncSet | undefin
 
 const knownSet = ({ service, config }: Input, facts: BaseFacts): InSyncSet | undefined => {
   const incarnation = lastKnown(facts.members)?.value.incarnation ?? '';
-  return setToKeep({ ...facts, service, cluster: config.cluster.name, incarnation }, notedSet(facts, service));
+  return setToKeep(
+    { ...facts, service, cluster: config.cluster.name, incarnation },
+    notedSet(facts, service),
+  );
 };
 
 /** The voters that may not acknowledge the commits of the newest activated epoch. */
@@ -69,9 +76,20 @@ export const publishInSync = (input: Input, facts: BaseFacts, { mute, replica }:
 };
 
 /** A fit replica has not converged until it acknowledges again, so that no other one restarts before. */
-export const untilInSync = (input: Input, facts: BaseFacts & Parameters<typeof serverReport.own>[0], primary: string): readonly Want[] =>
+export const untilInSync = (
+  input: Input,
+  facts: BaseFacts & Parameters<typeof serverReport.own>[0],
+  primary: string,
+): readonly Want[] =>
   isMuted(input, facts) && serverReport.own(facts, input.service).inSync?.unfit === undefined
-    ? [waitFor('barrier', 'it is in the in-sync set again', [primary], 'a majority of the agents must store that first')]
+    ? [
+        waitFor(
+          'barrier',
+          'it is in the in-sync set again',
+          [primary],
+          'a majority of the agents must store that first',
+        ),
+      ]
     : [];
 
 const stageName = (service: string): string => `${service}/in-sync`;
@@ -91,11 +109,18 @@ export const inSyncDecision = (facts: BaseFacts, { role, state }: Primary): InSy
 const setText = ({ muted, out }: InSyncSet): string =>
   muted.length === 0
     ? 'all voters are in sync'
-    : muted.map((one) => `${one} ${out.includes(one) ? 'is outside the in-sync set' : 'may not acknowledge'}`).join(', ');
+    : muted
+        .map((one) => `${one} ${out.includes(one) ? 'is outside the in-sync set' : 'may not acknowledge'}`)
+        .join(', ');
 
 const storing = (service: string, facts: BaseFacts, set: InSyncSet): Want =>
   evenPaused(
-    note(stageName(service), `set-${set.number}`, { notes: inSyncNote(service).write(inIncarnation(facts, set)) }, setText(set)),
+    note(
+      stageName(service),
+      `set-${set.number}`,
+      { notes: inSyncNote(service).write(inIncarnation(facts, set)) },
+      setText(set),
+    ),
   );
 
 /** A replica's progress wakes nobody, so the primary looks again after this time, ms. */
@@ -106,22 +131,47 @@ const primaryWants = (facts: BaseFacts, primary: Primary): readonly Want[] => {
   if (decision === undefined) return [];
   const [{ next, unfitSince: since, pending, due }, { service }] = [decision, primary.role];
   const unfit = unfitNote(service);
-  const notes = Object.keys(since).length === 0 ? unfit.clear() : unfit.write({ start: startOf(primary.role), since });
-  const changing = waitFor('barrier', 'the in-sync set has changed', pending, 'a failover needs every replica in it');
+  const notes =
+    Object.keys(since).length === 0 ? unfit.clear() : unfit.write({ start: startOf(primary.role), since });
+  const changing = waitFor(
+    'barrier',
+    'the in-sync set has changed',
+    pending,
+    'a failover needs every replica in it',
+  );
   return [
-    ...(isNoted(facts.state, notes) ? [] : [evenPaused(note(stageName(service), 'unfit', { notes }, "a replica's state has changed"))]),
+    ...(isNoted(facts.state, notes)
+      ? []
+      : [evenPaused(note(stageName(service), 'unfit', { notes }, "a replica's state has changed"))]),
     ...(next === undefined ? [] : [storing(service, facts, next)]),
-    ...(pending.length === 0 ? [] : [{ ...changing, idle: true as const, due: due ?? facts.at.mono + againMs }]),
+    ...(pending.length === 0
+      ? []
+      : [{ ...changing, idle: true as const, due: due ?? facts.at.mono + againMs }]),
   ];
 };
 
 /** `primary`: this host's server, if it answers. */
-export const inSyncWants = (input: Input, facts: BaseFacts, primary: Primary | undefined): readonly Want[] => {
+export const inSyncWants = (
+  input: Input,
+  facts: BaseFacts,
+  primary: Primary | undefined,
+): readonly Want[] => {
   const [noted, known] = [notedSet(facts, input.service), knownSet(input, facts)];
   if (known !== undefined && !isDeepStrictEqual(known, noted)) return [storing(input.service, facts, known)];
   return primary === undefined ? [] : primaryWants(facts, primary);
 };
 
 /** A stage of the set exists only while it has work. No other work delays it, and its failure delays no role. */
-export const inSyncStages = (service: string, wants: readonly Want[], name = stageName(service)): readonly DesiredStage[] =>
-  wants.length === 0 ? [] : [{ ...sideStage({ service, name, timeoutMs: 10_000, because: 'commits wait for replicas' }, wants), movesRoles: true }];
+export const inSyncStages = (
+  service: string,
+  wants: readonly Want[],
+  name = stageName(service),
+): readonly DesiredStage[] =>
+  wants.length === 0
+    ? []
+    : [
+        {
+          ...sideStage({ service, name, timeoutMs: 10_000, because: 'commits wait for replicas' }, wants),
+          movesRoles: true,
+        },
+      ];

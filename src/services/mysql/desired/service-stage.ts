@@ -24,6 +24,7 @@ import { followingNote } from '../notes.ts';
 import type { DatadirState, Observed } from '../observed.ts';
 import { type MysqlOptions, packagesOf } from '../options.ts';
 import { validationWant } from '../settings/server-validation.ts';
+import { staleChannelWants } from '../source/stale-channel.ts';
 import { certificateWants } from '../tls/desired.ts';
 import { tlsStateOf } from '../tls/state.ts';
 import { heldForCommits } from '../upgrade/restarts.ts';
@@ -244,6 +245,7 @@ const onData = (input: Input, facts: Facts, observed: Observed, config: ConfigIn
     ...settings,
     ...ownDirectory(input.options.datadir, datadir.value),
     ...data,
+    ...staleChannelWants(input, observed),
     ...indexWants(input, observed),
     ...(data.some((w) => w.kind === 'wait')
       ? []

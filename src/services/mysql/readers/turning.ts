@@ -1,13 +1,14 @@
 /** What comes before a read replica's replication is set up again. No failover waits for it, so it may be ahead of the successor. Pure. */
-import { isProved } from '../../../cluster/record/handovers.ts';
-import { successionOfSource } from '../rejoin/returned.ts';
+
 import { isReader } from '../../../cluster/readers.ts';
+import { isProved } from '../../../cluster/record/handovers.ts';
 import { unionOf } from '../../../failover/lossless/testimony.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Want } from '../../../model/want.ts';
 import { note, sql, waitFor } from '../desired/steps.ts';
 import { followingNote, renewalNote } from '../notes.ts';
 import type { Observed } from '../observed.ts';
+import { successionOfSource } from '../rejoin/returned.ts';
 import type { ReplicaContext } from '../replication/desired/context.ts';
 import { isPrimaryWritable } from '../replication/desired/stranded.ts';
 import { errantBeside } from '../replication/errant.ts';
@@ -80,7 +81,12 @@ const stopIfAhead = (follow: ReplicaContext): readonly Want[] | undefined => {
 const mayBeAhead = ({ input, facts, decision }: ReplicaContext): boolean => {
   const record = lastKnown(facts.roles)?.value;
   const succession = record && successionOfSource(input.service, facts, record);
-  return decision.executed !== undefined && record !== undefined && succession !== undefined && isProved(record, succession);
+  return (
+    decision.executed !== undefined &&
+    record !== undefined &&
+    succession !== undefined &&
+    isProved(record, succession)
+  );
 };
 
 /** Undefined if replication may be handled as on any replica. */
@@ -90,5 +96,7 @@ export const turningWants = (follow: ReplicaContext, { reach }: Observed): reado
     present.server.replication?.host !== decision.address &&
     followingNote(input.service).read(facts.state).epoch !== decision.epoch;
   if (!isReader(input.config, facts)) return turns && mayBeAhead(follow) ? stopIfAhead(follow) : undefined;
-  return whileStopped(follow) ?? (turns ? (untilWithinReach(follow, reach) ?? stopIfAhead(follow)) : undefined);
+  return (
+    whileStopped(follow) ?? (turns ? (untilWithinReach(follow, reach) ?? stopIfAhead(follow)) : undefined)
+  );
 };

@@ -2,9 +2,7 @@
  * Keeps a muted voter from acknowledging, whatever its own server is set to (the in-sync rule in docs/internals/protocol.md).
  * Semi-sync has no list of replicas. So a locked account at the voter's address shadows the replication account, on this server only.
  */
-import type { Lock } from '../observed.ts';
-import type { Lockout } from '../observed.ts';
-import type { ReplicaConnection } from '../observed.ts';
+
 import type { Sql } from '../../../host/sql/port.ts';
 import type { CallContext } from '../../../model/call.ts';
 import { processlistByAddress } from '../../../model/processlist.ts';
@@ -12,7 +10,7 @@ import type { Text } from '../../../model/secret.ts';
 import { noPassword } from '../accounts/statements.ts';
 import { quote, when } from '../dialect/conditional.ts';
 import { number, text } from '../dialect/rows.ts';
-import type { DialectName } from '../observed.ts';
+import type { DialectName, Lock, Lockout, ReplicaConnection } from '../observed.ts';
 
 /** Marks these accounts, and tells whoever finds one why it is there. */
 const subject = quote('/CN=hostkeel: this host is outside the in-sync set');
@@ -32,14 +30,29 @@ const positionQueries = {
 /** `users`: those with which replicas log in. Undefined on a replica. */
 export const readLockout = async (
   sql: Sql,
-  { dialect, socket, users }: { readonly dialect: DialectName; readonly socket: string; readonly users: readonly string[] | undefined },
+  {
+    dialect,
+    socket,
+    users,
+  }: {
+    readonly dialect: DialectName;
+    readonly socket: string;
+    readonly users: readonly string[] | undefined;
+  },
   ctx: CallContext,
 ): Promise<Lockout> => {
   const names = ['unauthenticated user', ...(users ?? [])].map(quote).join(', ');
   const connections = `SELECT id, user, address, command FROM ${processlistByAddress} WHERE command LIKE 'Binlog Dump%' OR user IN (${names})`;
   const queries = [locksQuery[dialect], ...(users ? [connections, ...positionQueries[dialect]] : [])];
-  const [locks = [], found = [], ...sets] = await sql.query({ socket }, queries.map((one) => [one]), ctx);
-  const lockOf = (row: (typeof locks)[number]): Lock => ({ user: text(row, 'user'), address: text(row, 'address') });
+  const [locks = [], found = [], ...sets] = await sql.query(
+    { socket },
+    queries.map((one) => [one]),
+    ctx,
+  );
+  const lockOf = (row: (typeof locks)[number]): Lock => ({
+    user: text(row, 'user'),
+    address: text(row, 'address'),
+  });
   return {
     locks: locks.map(lockOf),
     connections: found.map((row) => ({

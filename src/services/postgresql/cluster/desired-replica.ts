@@ -1,13 +1,12 @@
 /** The wants of a standby: it follows the primary, drains, or fetches from another replica. Pure. */
 
-import { needsPosition } from './rejoin.ts';
-import { untilInSync } from '../../common/replication/in-sync.ts';
 import type { WitnessNote } from '../../../failover/lossless/testimony.ts';
 import { isCurrent } from '../../../failover/lossless/testimony.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Voter } from '../../../model/roles.ts';
 import type { DoWant, Want } from '../../../model/want.ts';
 import type { Decided } from '../../common/replication/driver.ts';
+import { untilInSync } from '../../common/replication/in-sync.ts';
 import { inIncarnation, isUnattached, unattachedNote, witnessNote } from '../../common/replication/notes.ts';
 import { evenFull, evenPaused, refuse, stopUnit, waitFor } from '../../common/wants.ts';
 import { placesOf } from '../places.ts';
@@ -15,7 +14,7 @@ import { orderWants } from './desired-fill.ts';
 import { historyName, positions, showPosition, tipOf } from './position.ts';
 import type { Present } from './present.ts';
 import type { Obstacle } from './rejoin.ts';
-import { deadEndOf, isFresh, obstacleOf } from './rejoin.ts';
+import { deadEndOf, isFresh, needsPosition, obstacleOf } from './rejoin.ts';
 import type { HolderReport } from './reports.ts';
 import { holderReport, memberOf, otherWitnesses, reportBy, witnessNoteOf } from './reports.ts';
 import { returnedOf, returnedWants } from './returned.ts';
@@ -61,7 +60,11 @@ const nextNote = (context: Context, primary: HolderReport): WitnessNote | undefi
     primary.entry,
   ];
   const current = isCurrent(note, epoch, marks) ? note : undefined;
-  if (current === undefined && !needsPosition(primary) && hasCaughtUp({ server: member.server, position: server.executed, note }))
+  if (
+    current === undefined &&
+    !needsPosition(primary) &&
+    hasCaughtUp({ server: member.server, position: server.executed, note })
+  )
     return { epoch, voters, marks, needs: baseGtid };
   const needs = confirmedPosition(context, primary);
   return needs !== undefined && (current?.voters ?? -1) < primary.waitsForList
@@ -155,7 +158,9 @@ export const followWants = (context: Context, { writer, epoch }: Decided<'follow
     ...waitFor('barrier', 'it has caught up with the primary', [primary.instance], because),
     due: facts.at.mono + 300,
   };
-  return role.durability?.report.witness === undefined ? [catchingUp] : untilInSync(input, facts, primary.instance);
+  return role.durability?.report.witness === undefined
+    ? [catchingUp]
+    : untilInSync(input, facts, primary.instance);
 };
 
 /** New data takes no connections until it has streamed enough WAL to be consistent. */

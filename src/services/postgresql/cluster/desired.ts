@@ -1,10 +1,5 @@
 /** The replication driver of PostgreSQL, and the stages of a cluster's member. Pure. */
 
-import type { Primary } from '../../common/replication/in-sync.ts';
-import { inSyncStages } from '../../common/replication/in-sync.ts';
-import { inSyncWants } from '../../common/replication/in-sync.ts';
-import { mutedVoters } from '../../common/replication/in-sync.ts';
-import { quorumNames } from './role-settings.ts';
 import { isMoving } from '../../../failover/election/outage.ts';
 import { decideRole } from '../../../failover/role/decide.ts';
 import type { RoleDecision } from '../../../failover/role/types.ts';
@@ -16,14 +11,30 @@ import { ownStage } from '../../common/desired-stage.ts';
 import { coordinatorStages } from '../../common/replication/coordinator.ts';
 import type { ReplicationDriver } from '../../common/replication/driver.ts';
 import { effectStages } from '../../common/replication/effects.ts';
+import type { Primary } from '../../common/replication/in-sync.ts';
+import { inSyncStages, inSyncWants, mutedVoters } from '../../common/replication/in-sync.ts';
 import { isSeenClosed, recordWants } from '../../common/replication/record-stage.ts';
 import { returnedStages } from '../../common/replication/returned.ts';
-import { closeStage, fencingStageWants, resignStage, roleStage, roleStageWants, withRoleStages } from '../../common/replication/role-stages.ts';
+import {
+  closeStage,
+  fencingStageWants,
+  resignStage,
+  roleStage,
+  roleStageWants,
+  withRoleStages,
+} from '../../common/replication/role-stages.ts';
 import { refuse, waitFor } from '../../common/wants.ts';
 import type { Observed } from '../observed.ts';
 import type { Input } from '../options.ts';
 import { drillStages } from './desired-drill.ts';
-import { hungWants, plannedStop, promotionWants, quorumSteps, resignWants, serveWants } from './desired-primary.ts';
+import {
+  hungWants,
+  plannedStop,
+  promotionWants,
+  quorumSteps,
+  resignWants,
+  serveWants,
+} from './desired-primary.ts';
 import { drainWants, fetchWants, followWants, freshWants } from './desired-replica.ts';
 import { serverStages } from './desired-server.ts';
 import { slotStage } from './desired-slots.ts';
@@ -31,6 +42,7 @@ import type { Present } from './present.ts';
 import { hasReclaimed, lastHeld, presentOf } from './present.ts';
 import { forgetStages } from './rebuild.ts';
 import { incarnationOf, isHolder, isPromoting, memberDiskOf, memberOf, viewOf } from './reports.ts';
+import { quorumNames } from './role-settings.ts';
 import type { Pass } from './steps.ts';
 import { fenceStep, untilServer } from './steps.ts';
 import { tablespaceProblem } from './verdicts.ts';

@@ -1,8 +1,5 @@
 /** Builds the input of the role decision for a member, and what its agent publishes. Pure. */
 
-import type { OwnServer } from '../../common/replication/in-sync.ts';
-import { isMuted } from '../../common/replication/in-sync.ts';
-import { publishInSync } from '../../common/replication/in-sync.ts';
 import { activationOf } from '../../../cluster/record/epochs.ts';
 import { serviceReport } from '../../../cluster/reports/service.ts';
 import { addressOf } from '../../../cluster/voters/listed.ts';
@@ -15,6 +12,8 @@ import { lastKnown } from '../../../model/reading.ts';
 import type { Published } from '../../../model/report.ts';
 import type { ClaimEntry } from '../../../model/roles.ts';
 import { stallSeconds } from '../../../model/switchover.ts';
+import type { OwnServer } from '../../common/replication/in-sync.ts';
+import { isMuted, publishInSync } from '../../common/replication/in-sync.ts';
 import { activationIn, isUnattached, resigningNote } from '../../common/replication/notes.ts';
 import { roleInputOf } from '../../common/replication/role-input.ts';
 import { declinedOrder, ordersIn } from '../../common/replication/switchover.ts';
@@ -23,7 +22,16 @@ import type { Input } from '../options.ts';
 import { sourceIn } from './connection.ts';
 import type { MemberFile, ServerState } from './observed.ts';
 import { positions } from './position.ts';
-import { activeEpoch, incarnationOf, isHolder, isPromoting, memberDiskOf, memberOf, memberReport, witnessNoteOf } from './reports.ts';
+import {
+  activeEpoch,
+  incarnationOf,
+  isHolder,
+  isPromoting,
+  memberDiskOf,
+  memberOf,
+  memberReport,
+  witnessNoteOf,
+} from './reports.ts';
 import { quorumNames } from './role-settings.ts';
 import type { Standby } from './testimony.ts';
 import { countedPosition, isStray, standbyTestimony } from './testimony.ts';
@@ -94,7 +102,9 @@ const reportOf = (seen: Omit<Present, 'role'>) => {
     capable: true,
     commits: !server.readOnly && server.standbyNames !== '' && server.commitsWait ? 'lossless' : 'async',
     acknowledges:
-      server.streams && record?.voters.at(-1)?.members.some(({ instance }) => instance === self) === true && !isMuted(input, facts),
+      server.streams &&
+      record?.voters.at(-1)?.members.some(({ instance }) => instance === self) === true &&
+      !isMuted(input, facts),
     stalled: server.isStalled,
     ...(isStandby && standbyTestimony(opened, standbyOf(seen, opened))),
     ...(fenced !== undefined && { fenced }),
@@ -257,6 +267,9 @@ export const publishMember = (input: Input, observed: Observed, facts: Facts): P
     }),
     ...(typeof present !== 'string' && !isPromoting(observed) && ofServer(present)),
     // The primary alone decides whose acknowledgements count.
-    ...publishInSync(input, facts, { mute: false, replica: typeof present === 'string' ? undefined : replicaOf(present) }),
+    ...publishInSync(input, facts, {
+      mute: false,
+      replica: typeof present === 'string' ? undefined : replicaOf(present),
+    }),
   };
 };

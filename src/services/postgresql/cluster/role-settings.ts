@@ -1,19 +1,18 @@
 /** The settings that make a server a primary, a replica or a draining standby. A reload applies them. Pure. */
 
-import { activeEpoch } from './reports.ts';
-import { mutedVoters } from '../../common/replication/in-sync.ts';
 import { isNoted } from '../../../model/note.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { DoWant } from '../../../model/want.ts';
 import { shareOf } from '../../common/desired-files.ts';
 import { mib } from '../../common/options.ts';
+import { mutedVoters } from '../../common/replication/in-sync.ts';
 import { hashOf } from '../desired-files.ts';
 import { signalledNote } from '../notes.ts';
 import { placesOf } from '../places.ts';
 import { asked, line } from '../settings.ts';
 import { conninfoOf, standbyName } from './connection.ts';
 import { memberPlacesOf } from './places.ts';
-import { memberDiskOf, serverOf } from './reports.ts';
+import { activeEpoch, memberDiskOf, serverOf } from './reports.ts';
 import type { Pass } from './steps.ts';
 import { noteStep, sqlStep, writeStep } from './steps.ts';
 

@@ -232,7 +232,21 @@ describe('an unsigned request', () => {
 
   it.each([
     ['0.2.0 has formed', undefined, {}, true],
-    ['0.2.0 has formed, once it uses TLS', undefined, { serverTls: { verifies: 'none', trusts: [], serves: ['a'], unnamed: false, requires: false, leaves: false } }, false],
+    [
+      '0.2.0 has formed, once it uses TLS',
+      undefined,
+      {
+        serverTls: {
+          verifies: 'none',
+          trusts: [],
+          serves: ['a'],
+          unnamed: false,
+          requires: false,
+          leaves: false,
+        },
+      },
+      false,
+    ],
     ['a later release has formed', { defaults: 2, adopted: false }, {}, false],
   ])('of anybody, in a cluster that %s', (_, origin, fields, isAnswered) => {
     const { agent, agents } = cluster([]);

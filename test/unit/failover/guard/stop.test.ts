@@ -9,7 +9,7 @@ const fence = (unless: readonly string[], stopMs: number) => {
   let now = 0;
   const run = vi.fn();
   const clock = {
- now: () => ({ mono: 0 }),
+    now: () => ({ mono: 0 }),
     sleep: async (ms: number) => {
       now += ms;
     },

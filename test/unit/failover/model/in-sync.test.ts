@@ -3,7 +3,11 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decideInSync } from '../../../../src/failover/in-sync/decide.ts';
 import { type CommitHistory, commitsAgain, play } from '../../../support/failover/model/commits/events.ts';
-import { comingsAndGoings, lateReturns, twoLosses } from '../../../support/failover/model/commits/histories.ts';
+import {
+  comingsAndGoings,
+  lateReturns,
+  twoLosses,
+} from '../../../support/failover/model/commits/histories.ts';
 import { calm, recovered } from '../../../support/failover/model/commits/liveness.ts';
 import { type CommitRules, commitRules } from '../../../support/failover/model/commits/world.ts';
 import { inEach, times } from '../../../support/failover/model/runs.ts';
@@ -17,8 +21,18 @@ describe('a cluster with the in-sync set', { timeout: 120_000 * times }, () => {
   it.each<[string, Histories]>([
     ['a replica of three that is back too late to be a witness, and the primary', lateReturns()],
     ['the same without Orchestrator', lateReturns({ elects: 'first' })],
-    ['a replica of five MariaDB hosts, and any host ten seconds later', twoLosses({ dialect: 'mariadb' }, fc.constant(10_000), fc.integer({ min: 1, max: 4 }))],
-    ['the primary of five MariaDB hosts, and any host once the failover is over', twoLosses({ dialect: 'mariadb', elects: 'first', roleStore: 'ssm' }, fc.constant(15_000), fc.constant(0))],
+    [
+      'a replica of five MariaDB hosts, and any host ten seconds later',
+      twoLosses({ dialect: 'mariadb' }, fc.constant(10_000), fc.integer({ min: 1, max: 4 })),
+    ],
+    [
+      'the primary of five MariaDB hosts, and any host once the failover is over',
+      twoLosses(
+        { dialect: 'mariadb', elects: 'first', roleStore: 'ssm' },
+        fc.constant(15_000),
+        fc.constant(0),
+      ),
+    ],
     ['the same with Orchestrator', twoLosses({}, fc.constant(25_000), fc.constant(0))],
     ['two of five MySQL hosts at once', twoLosses({ dialect: 'mysql', elects: 'first' }, fc.nat(1_000))],
     ['two of five PostgreSQL hosts at once', twoLosses(postgresql, fc.nat(1_000))],
@@ -38,18 +52,34 @@ describe('a cluster with the in-sync set', { timeout: 120_000 * times }, () => {
     ['5 hosts of two releases', comingsAndGoings({ count: 5, elects: 'first' }, releases), 10],
     ['3 PostgreSQL hosts', comingsAndGoings({ count: 3, ...postgresql }), 15],
     ['5 PostgreSQL hosts', comingsAndGoings({ count: 5, ...postgresql }), 8],
-  ])('of %s loses nothing as replicas come and go, and needs no operator once all are back', (_, histories, runs) => {
-    inEach(histories, runs, (history) => {
-      const { world, commitMs } = recovered(history, true, undefined, 30_000);
-      expect([world.violations, world.books.lost]).toEqual([[], []]);
-      expect(commitMs).toBeDefined();
-    });
-  });
+  ])(
+    'of %s loses nothing as replicas come and go, and needs no operator once all are back',
+    (_, histories, runs) => {
+      inEach(histories, runs, (history) => {
+        const { world, commitMs } = recovered(history, true, undefined, 30_000);
+        expect([world.violations, world.books.lost]).toEqual([[], []]);
+        expect(commitMs).toBeDefined();
+      });
+    },
+  );
 
   /** The replica 4 has left the set. It returns just as the primary is parted from the others, which the table lets it outlast. */
   const returnToMinority = (rules: CommitRules) => {
-    const setting = { count: 5, spares: 0, seed: 1, dialect: 'mariadb', durability: 'lossless', picks: 'executed', roleStore: 'dynamodb', elects: 'first' } as const;
-    const world = play({ ...setting, events: [{ kind: 'host is cut off', who: 4, other: 0, after: 12_000 }] }, rules, calm);
+    const setting = {
+      count: 5,
+      spares: 0,
+      seed: 1,
+      dialect: 'mariadb',
+      durability: 'lossless',
+      picks: 'executed',
+      roleStore: 'dynamodb',
+      elects: 'first',
+    } as const;
+    const world = play(
+      { ...setting, events: [{ kind: 'host is cut off', who: 4, other: 0, after: 12_000 }] },
+      rules,
+      calm,
+    );
     world.cut.delete('0-4');
     for (const link of ['0-1', '0-2', '0-3']) world.cut.add(link);
     world.run(20_000);
@@ -65,6 +95,8 @@ describe('a cluster with the in-sync set', { timeout: 120_000 * times }, () => {
       const muted = next?.muted.filter((one) => !wasOut.includes(one) || next.out.includes(one)) ?? [];
       return decision && next ? { ...decision, next: { ...next, muted } } : decision;
     };
-    expect(returnToMinority({ ...commitRules, inSync }).violations.join()).toContain('lacks the acknowledged');
+    expect(returnToMinority({ ...commitRules, inSync }).violations.join()).toContain(
+      'lacks the acknowledged',
+    );
   });
 });

@@ -10,7 +10,6 @@ import * as forced from '../../../support/overview/states.ts';
 
 const { overviewIn, ailing } = forced;
 
-
 const onlyLooking = (overview: Overview): readonly string[] =>
   groupsOf(overview)
     .filter(({ remedy }) => /agent (check|explain|drill)\b/.test(remedy))

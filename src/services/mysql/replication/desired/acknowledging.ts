@@ -1,19 +1,24 @@
 /** Makes a replica acknowledge the primary's commits, and notes when it is a witness of them (docs/durability.md). Pure. */
 
-import { isMuted } from '../../../common/replication/in-sync.ts';
-import { isPrimaryWritable } from './stranded.ts';
-import { staleAfterMs } from '../../../../model/report.ts';
 import { highestClaim } from '../../../../cluster/record/epochs.ts';
 import { isCurrent } from '../../../../failover/lossless/testimony.ts';
 import { isGone } from '../../../../failover/role/voters.ts';
 import { lastKnown } from '../../../../model/reading.ts';
+import { staleAfterMs } from '../../../../model/report.ts';
 import type { Want } from '../../../../model/want.ts';
-import { inIncarnation, isUnattached, unattachedNote, witnessNote } from '../../../common/replication/notes.ts';
+import { isMuted } from '../../../common/replication/in-sync.ts';
+import {
+  inIncarnation,
+  isUnattached,
+  unattachedNote,
+  witnessNote,
+} from '../../../common/replication/notes.ts';
 import { evenPaused, notAfter, note, sql, waitFor } from '../../desired/steps.ts';
 import { acknowledge, reconnect } from '../../dialect/semi-sync.ts';
 import type { Observed } from '../../observed.ts';
 import { notesOf, wantedOf } from '../durability.ts';
 import type { ReplicaContext, RoleContext } from './context.ts';
+import { isPrimaryWritable } from './stranded.ts';
 
 export const isLossless = ({ facts }: Pick<ReplicaContext, 'facts'>): boolean => {
   const record = lastKnown(facts.roles)?.value;
@@ -45,9 +50,12 @@ export const acknowledgeWants = (follow: ReplicaContext): readonly Want[] => {
     on && streams && !semiSync.acknowledges && isLossless(follow) && replication.sql === 'running';
   if (semiSync.replica === on && !isMute) return [];
   const isLeaving = isMuted(input, follow.facts) && isPrimaryWritable(follow);
-  const restarts = replication !== undefined && replication.io !== 'stopped' && (replication.sql === 'running' || isLeaving);
+  const restarts =
+    replication !== undefined && replication.io !== 'stopped' && (replication.sql === 'running' || isLeaving);
   const { name } = dialect;
-  const statements = restarts ? reconnect(name, acknowledge(name, on), replication.sql !== 'running') : acknowledge(name, on);
+  const statements = restarts
+    ? reconnect(name, acknowledge(name, on), replication.sql !== 'running')
+    : acknowledge(name, on);
   const because = on ? 'the primary may wait for this replica' : 'the primary must not count on this replica';
   const step = sql(stage, 'acknowledge', input.options.socket, statements, because);
   // A later pass may have confirmed that this server is mute.

@@ -1,6 +1,5 @@
 /** The part of MySQL and MariaDB in the in-sync set: what a replica reports, and the primary's locks. Pure. */
-import type { Lock } from '../../observed.ts';
-import type { Lockout } from '../../observed.ts';
+
 import { lastActivated, sameHolder } from '../../../../cluster/record/epochs.ts';
 import { newestVoters } from '../../../../cluster/voters/listed.ts';
 import type { BaseFacts, ProfileInput } from '../../../../engine/profile/profile.ts';
@@ -10,12 +9,18 @@ import { lastKnown } from '../../../../model/reading.ts';
 import type { Published } from '../../../../model/report.ts';
 import type { Text } from '../../../../model/secret.ts';
 import type { DesiredStage, Want } from '../../../../model/want.ts';
-import { inSyncDecision, inSyncStages, inSyncWants, type Primary, publishInSync } from '../../../common/replication/in-sync.ts';
+import {
+  inSyncDecision,
+  inSyncStages,
+  inSyncWants,
+  type Primary,
+  publishInSync,
+} from '../../../common/replication/in-sync.ts';
 import { isSeenClosed } from '../../../common/replication/record-stage.ts';
 import { accountsIn } from '../../accounts/wanted.ts';
 import { evenPaused, sql } from '../../desired/steps.ts';
 import { when } from '../../dialect/conditional.ts';
-import type { Observed, ServerState } from '../../observed.ts';
+import type { Lock, Lockout, Observed, ServerState } from '../../observed.ts';
 import type { MysqlOptions } from '../../options.ts';
 import { disconnectSql, lockSql, unlockSql } from '../lockout.ts';
 import { whyPassive } from '../passive.ts';
@@ -86,14 +91,18 @@ const unlogged = ({ present: { server } }: RoleContext, statements: readonly Tex
   ['SET SESSION sql_log_bin = 0, lock_wait_timeout = 1'],
   ...(server.superReadOnly ? [['SET GLOBAL super_read_only = 0']] : []),
   ...statements,
-  ...(server.superReadOnly ? when('@@global.read_only', 'SET GLOBAL super_read_only = 1').map((one) => [one]) : []),
+  ...(server.superReadOnly
+    ? when('@@global.read_only', 'SET GLOBAL super_read_only = 1').map((one) => [one])
+    : []),
 ];
 
 const lockWants = (context: RoleContext, lockout: Lockout, primary: Primary): readonly Want[] => {
   const { stage, input, dialect, present } = context;
   const addresses = addressesToLock(context, primary);
   if (addresses === undefined) return [];
-  const missing = addresses.flatMap((address) => locksAt(context, address)).filter((lock) => !lockout.locks.some(isSame(lock)));
+  const missing = addresses
+    .flatMap((address) => locksAt(context, address))
+    .filter((lock) => !lockout.locks.some(isSame(lock)));
   const obsolete = lockout.locks.filter(({ address }) => !addresses.includes(address));
   const users = replicationUsers(context.facts, present.server);
   const connected = lockout.connections.filter(
@@ -106,15 +115,27 @@ const lockWants = (context: RoleContext, lockout: Lockout, primary: Primary): re
   ];
   if (statements.length === 0) return [];
   // Restoring super_read_only could undo an activation in the same pass.
-  if (present.server.superReadOnly && decideRole(present.role).kind === 'open' && emptyReplicas(context).length === 0) return [];
+  if (
+    present.server.superReadOnly &&
+    decideRole(present.role).kind === 'open' &&
+    emptyReplicas(context).length === 0
+  )
+    return [];
   const because =
-    addresses.length === 0 ? 'no replica has to be kept out' : `${addresses.join(', ')} may not acknowledge, and has not confirmed that`;
+    addresses.length === 0
+      ? 'no replica has to be kept out'
+      : `${addresses.join(', ')} may not acknowledge, and has not confirmed that`;
   return [evenPaused(sql(stage, 'locks', input.options.socket, unlogged(context, statements), because))];
 };
 
-export const serverInSyncStages = (input: Input, facts: Facts, observed: Observed): readonly DesiredStage[] => {
+export const serverInSyncStages = (
+  input: Input,
+  facts: Facts,
+  observed: Observed,
+): readonly DesiredStage[] => {
   const [context, { lockout }, { service }] = [roleContextOf(input, facts, observed), observed, input];
-  if (typeof context === 'string' || lockout === undefined) return inSyncStages(service, inSyncWants(input, facts, undefined));
+  if (typeof context === 'string' || lockout === undefined)
+    return inSyncStages(service, inSyncWants(input, facts, undefined));
   const [primary, stage] = [primaryOf(context, lockout), `${service}/lockout`];
   return [
     ...inSyncStages(service, inSyncWants(input, facts, primary)),

@@ -1,6 +1,5 @@
 /** The replication driver of MySQL and MariaDB, and what the stages of a role need besides the protocol's decision. */
 
-import { untilInSync } from '../../../common/replication/in-sync.ts';
 import { countedMembers } from '../../../../cluster/members/digest.ts';
 import { encode } from '../../../../cluster/record/entries.ts';
 import type { ProfileInput } from '../../../../engine/profile/profile.ts';
@@ -9,8 +8,14 @@ import type { Facts } from '../../../../model/facts.ts';
 import { lastKnown } from '../../../../model/reading.ts';
 import type { Want } from '../../../../model/want.ts';
 import type { ReplicationDriver, ServerEvidence } from '../../../common/replication/driver.ts';
+import { untilInSync } from '../../../common/replication/in-sync.ts';
 import { isSeenClosed } from '../../../common/replication/record-stage.ts';
-import { closeStage, fencingStageWants, resignStage, roleStageWants } from '../../../common/replication/role-stages.ts';
+import {
+  closeStage,
+  fencingStageWants,
+  resignStage,
+  roleStageWants,
+} from '../../../common/replication/role-stages.ts';
 import { readBack } from '../../../common/replication/steps.ts';
 import { adoptionWants } from '../../datadir/desired/adoption.ts';
 import { awaitsData } from '../../datadir/desired/beginning.ts';

@@ -1,5 +1,5 @@
 /** What a decision does to a server's commits: as src/services/mysql/replication/desired/{leaving,waiting,primary}.ts. */
-import { keepSet } from './in-sync.ts';
+
 import { highestClaim } from '../../../../../src/cluster/record/epochs.ts';
 import { decideAcknowledgement } from '../../../../../src/failover/role/acknowledge.ts';
 import type { RoleDecision } from '../../../../../src/failover/role/types.ts';
@@ -8,6 +8,7 @@ import { carryOut } from '../act.ts';
 import { closedFor } from '../look.ts';
 import { disconnect, type Member, repoint, startApplier, stopReceiver } from './database.ts';
 import { followPrimary, repairFromWitness, wasCutOff } from './follow.ts';
+import { keepSet } from './in-sync.ts';
 import { holdFileOf, type Pass, statusIn } from './look.ts';
 import { release } from './traffic.ts';
 import type { CommitWorld } from './world.ts';

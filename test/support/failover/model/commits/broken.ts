@@ -1,12 +1,18 @@
 /** The successor rule of docs/internals/protocol.md, switched off or broken in one part, with the histories in which that part counts. */
-import { decideInSync } from '../../../../../src/failover/in-sync/decide.ts';
-import { soleReceivers } from './histories.ts';
-import { unnoticedReturns } from './histories.ts';
+
 import type fc from 'fast-check';
+import { decideInSync } from '../../../../../src/failover/in-sync/decide.ts';
 import type { RoleInput } from '../../../../../src/failover/role/types.ts';
 import type { RoleRecord } from '../../../../../src/model/roles.ts';
 import type { CommitHistory } from './events.ts';
-import { bystanders, departures, hastyPromotions, secondLosses } from './histories.ts';
+import {
+  bystanders,
+  departures,
+  hastyPromotions,
+  secondLosses,
+  soleReceivers,
+  unnoticedReturns,
+} from './histories.ts';
 import { type CommitRules, commitRules } from './world.ts';
 
 const shown = (change: (input: RoleInput) => RoleInput): CommitRules => ({
@@ -48,14 +54,21 @@ export const broken: { readonly [part: string]: readonly [CommitRules, fc.Arbitr
     {
       ...commitRules,
       inSync: (input, primary, since) => {
-        const decision = decideInSync(input, { ...primary, shutOut: input.durability?.inSync?.set?.muted ?? [] }, since);
+        const decision = decideInSync(
+          input,
+          { ...primary, shutOut: input.durability?.inSync?.set?.muted ?? [] },
+          since,
+        );
         return decision && { ...decision, toLock: [] };
       },
     },
     unnoticedReturns(),
   ],
   'a replica leaves the in-sync set before another has its commits': [
-    { ...commitRules, inSync: (input, primary, since) => decideInSync(input, { ...primary, position: '' }, since) },
+    {
+      ...commitRules,
+      inSync: (input, primary, since) => decideInSync(input, { ...primary, position: '' }, since),
+    },
     soleReceivers(),
   ],
   'a host that is no voter acknowledges': [{ ...commitRules, onlyVotersAcknowledge: false }, bystanders()],

@@ -1,10 +1,10 @@
 /** What befalls the commits of the model besides all that befalls its hosts, and how such a history is played. */
 
-import { killAgent } from '../host.ts';
 import { quorumOf } from '../../../../../src/cluster/members/digest.ts';
 import { decidePromotion } from '../../../../../src/failover/promotion/decide.ts';
 import { orderSwitchover } from '../election.ts';
 import { befall, type Event } from '../events.ts';
+import { killAgent } from '../host.ts';
 import { PostgresqlWorld } from '../postgresql/world.ts';
 import { stepMs } from '../world.ts';
 import { afterPowerLoss, type Member, startReplication, stopReplication } from './database.ts';
@@ -22,7 +22,13 @@ export const commitKinds = [
 ] as const;
 
 export interface CommitEvent {
-  readonly kind: Event['kind'] | 'agent is downgraded' | 'agent is upgraded' | 'the agents switch over' | (typeof commitKinds)[number] | `Orchestrator ${Failing}`;
+  readonly kind:
+    | Event['kind']
+    | 'agent is downgraded'
+    | 'agent is upgraded'
+    | 'the agents switch over'
+    | (typeof commitKinds)[number]
+    | `Orchestrator ${Failing}`;
   /** `primary`: whoever the record names by then. */
   readonly who: number | 'primary';
   readonly other: number;

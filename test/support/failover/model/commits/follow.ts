@@ -1,6 +1,5 @@
 /** What the agent of a replica does while the primary stays: as src/services/mysql/replication/desired/{acknowledging,replica}.ts. */
 
-import { isMuted } from './in-sync.ts';
 import { highestClaim } from '../../../../../src/cluster/record/epochs.ts';
 import { isProved, successionOf } from '../../../../../src/cluster/record/handovers.ts';
 import { isCurrent } from '../../../../../src/failover/lossless/testimony.ts';
@@ -9,6 +8,7 @@ import { freshServer } from '../../../../../src/failover/role/server-report.ts';
 import type { RoleDecision } from '../../../../../src/failover/role/types.ts';
 import { isGone } from '../../../../../src/failover/role/voters.ts';
 import { type Member, repoint, startApplier, startReplication, stopReceiver } from './database.ts';
+import { isMuted } from './in-sync.ts';
 import type { Pass } from './look.ts';
 import type { CommitWorld } from './world.ts';
 
@@ -77,7 +77,8 @@ export const errantOf = ({
 
 /** An old primary, or a replica of it, cuts off what was never acknowledged, if the record proves that (src/services/mysql/rejoin). */
 export const repairsItself = (
-  member: Member, { record, input }: Pass,
+  member: Member,
+  { record, input }: Pass,
   errant: readonly string[],
 ): boolean => {
   const followed = record?.writers.find(({ epoch }) => epoch === member.db.notes.following)?.holder;

@@ -215,7 +215,11 @@ const outages: readonly Kind[] = ['host loses power', 'host is cut off', 'host r
 /** Of five hosts one is lost, and then another: mostly the primary. */
 export const twoLosses = (setting: Partial<Setting>, apart: fc.Arbitrary<number>, first = fc.nat(4)) => {
   const kinds = ['host loses power', 'host is cut off'] as const;
-  return historiesOf({ count: 5, ...setting }, one(kinds, first, apart), one(kinds, fc.oneof(primary, primary, fc.nat(4)), fc.constant(0)));
+  return historiesOf(
+    { count: 5, ...setting },
+    one(kinds, first, apart),
+    one(kinds, fc.oneof(primary, primary, fc.nat(4)), fc.constant(0)),
+  );
 };
 
 /** A replica is away for a while, and returns without its relay log just as the primary is lost. */
@@ -229,22 +233,49 @@ export const lateReturns = (setting: Partial<Setting> = {}) =>
   );
 
 /** Replicas leave the in-sync set and return, while others receive little and agents change their release. Then hosts are lost. */
-export const comingsAndGoings = (setting: Partial<Setting> & Pick<Setting, 'count'>, more: readonly Kind[] = []) => {
+export const comingsAndGoings = (
+  setting: Partial<Setting> & Pick<Setting, 'count'>,
+  more: readonly Kind[] = [],
+) => {
   const replica = replicaOf(setting.count);
   const round = [
     upTo(2, one([...lags, ...more], replica, fc.nat(1_500))),
-    one(['host is cut off', 'host is cut off', 'host reboots', 'mysqld dies', 'agent dies'], replica, between(2_000, 12_000)),
-    upTo(1, one(['listener is deaf', 'receiver is starved', 'link breaks', ...more], replica, fc.nat(1_500), fc.nat(setting.count - 1))),
+    one(
+      ['host is cut off', 'host is cut off', 'host reboots', 'mysqld dies', 'agent dies'],
+      replica,
+      between(2_000, 12_000),
+    ),
+    upTo(
+      1,
+      one(
+        ['listener is deaf', 'receiver is starved', 'link breaks', ...more],
+        replica,
+        fc.nat(1_500),
+        fc.nat(setting.count - 1),
+      ),
+    ),
     at('links are back', 0, fc.nat(5_000)),
   ];
-  return historiesOf(setting, ...round, ...round, upTo(1, one(outages, replica, fc.nat(600))), one(outages, primary, fc.nat(600)));
+  return historiesOf(
+    setting,
+    ...round,
+    ...round,
+    upTo(1, one(outages, replica, fc.nat(600))),
+    one(outages, primary, fc.nat(600)),
+  );
 };
 
 const starved = [1, 2, 3].map((who) => at('receiver is starved', who));
 
 /** Only one of five hosts receives. It is cut off, and later the primary is lost. */
 export const soleReceivers = () =>
-  historiesOf({ count: 5 }, ...starved, at('applier is locked', 1, between(2_000, 4_000)), at('host is cut off', 4, between(8_000, 12_000)), loss);
+  historiesOf(
+    { count: 5 },
+    ...starved,
+    at('applier is locked', 1, between(2_000, 4_000)),
+    at('host is cut off', 4, between(8_000, 12_000)),
+    loss,
+  );
 
 /** A replica that has left the set is back with its agent dead, and alone receives. Then it is lost with the primary. */
 export const unnoticedReturns = () =>

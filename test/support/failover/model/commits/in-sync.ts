@@ -28,7 +28,13 @@ export const inSyncReportOf = ({ input, up, db }: Pass): InSyncReport | undefine
   const lagSeconds = streams && db.applies ? db.lagSeconds : undefined;
   const replica = { isMuted: isMuted(input), passive: undefined, streams, lagSeconds, freeBytes: undefined };
   const unfit = up && !local.open ? whyUnfit(replica) : undefined;
-  return inSync && { ...inSync, ...(isMute && inSync.set?.muted.includes(self.instance) && { mute: true }), ...(unfit && { unfit }) };
+  return (
+    inSync && {
+      ...inSync,
+      ...(isMute && inSync.set?.muted.includes(self.instance) && { mute: true }),
+      ...(unfit && { unfit }),
+    }
+  );
 };
 
 /** What an older agent can read of its peers. */
@@ -40,12 +46,16 @@ export const withoutSets = (peers: readonly PeerAnswer[]): readonly PeerAnswer[]
   });
 
 const receiversOf = (world: CommitWorld, { index }: Member): readonly Member[] =>
-  world.members.filter(({ powered, server, db }) => powered && server.up && server.master === index && db.connection);
+  world.members.filter(
+    ({ powered, server, db }) => powered && server.up && server.master === index && db.connection,
+  );
 
 export const primaryStateOf = (world: CommitWorld, member: Member): PrimaryState => {
   const receivers = receiversOf(world, member);
   return {
-    shutOut: world.members.filter((one) => member.db.locked.includes(one.index) && !receivers.includes(one)).map(({ id }) => id),
+    shutOut: world.members
+      .filter((one) => member.db.locked.includes(one.index) && !receivers.includes(one))
+      .map(({ id }) => id),
     sendsTo: receivers.map(({ id }) => addressOf(id)),
     position: [...logOf(member)].join(','),
   };
@@ -53,20 +63,32 @@ export const primaryStateOf = (world: CommitWorld, member: Member): PrimaryState
 
 const lock = (world: CommitWorld, member: Member, instances: readonly string[]): void => {
   member.db.locked = world.members.filter(({ id }) => instances.includes(id)).map(({ index }) => index);
-  for (const { index, db } of receiversOf(world, member)) if (member.db.locked.includes(index)) db.connection = undefined;
+  for (const { index, db } of receiversOf(world, member))
+    if (member.db.locked.includes(index)) db.connection = undefined;
 };
 
 export const keepSet = (world: CommitWorld, member: Member, { input, record, up, primary }: Pass): void => {
   const [{ notes }, inSync, opened] = [member.db, input.durability?.inSync, record && lastActivated(record)];
   if (inSync === undefined || opened === undefined) return;
   const start = `${input.acknowledged?.epoch} ${input.local.start}`;
-  const decision = up ? world.commitRules.inSync(input, primary, notes.unfit?.start === start ? notes.unfit.since : {}) : undefined;
+  const decision = up
+    ? world.commitRules.inSync(input, primary, notes.unfit?.start === start ? notes.unfit.since : {})
+    : undefined;
   const known = setToKeep(input, inSync.set);
   if (!isDeepStrictEqual(known, inSync.set)) notes.inSync = known;
   else if (decision !== undefined)
     Object.assign(notes, { inSync: decision.next ?? known, unfit: { start, since: decision.unfitSince } });
   if (!up || !member.server.up) return;
-  if (opened.lossless === undefined || opened.holder.instance !== member.id || input.durability?.released.includes(opened.epoch))
+  if (
+    opened.lossless === undefined ||
+    opened.holder.instance !== member.id ||
+    input.durability?.released.includes(opened.epoch)
+  )
     lock(world, member, []);
-  else if (decision !== undefined) lock(world, member, decision.toLock.map(({ instance }) => instance));
+  else if (decision !== undefined)
+    lock(
+      world,
+      member,
+      decision.toLock.map(({ instance }) => instance),
+    );
 };

@@ -1,10 +1,12 @@
 /** What an agent sees of its server's commits and publishes: as src/services/mysql/replication/durability.ts and observe-witness.ts. */
 
+import {
+  activationOf,
+  highestClaim,
+  lastActivated,
+  replacedByElection,
+} from '../../../../../src/cluster/record/epochs.ts';
 import type { PrimaryState } from '../../../../../src/failover/in-sync/decide.ts';
-import { inSyncReportOf } from './in-sync.ts';
-import { primaryStateOf } from './in-sync.ts';
-import { withoutSets } from './in-sync.ts';
-import { activationOf, highestClaim, lastActivated, replacedByElection } from '../../../../../src/cluster/record/epochs.ts';
 import { holdLines } from '../../../../../src/failover/lossless/hold.ts';
 import { wantedDurability } from '../../../../../src/failover/lossless/origin.ts';
 import type { DurabilityReport } from '../../../../../src/failover/lossless/report.ts';
@@ -23,6 +25,7 @@ import { words } from '../../../builders/role.ts';
 import { withBallot, withElection } from '../election.ts';
 import { lookOf, statusOf } from '../look.ts';
 import { type Database, isMadeBy, type Member } from './database.ts';
+import { inSyncReportOf, primaryStateOf, withoutSets } from './in-sync.ts';
 import type { CommitWorld } from './world.ts';
 
 /** One observation. Its effects come later, when the server may be in another state. */

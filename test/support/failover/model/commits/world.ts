@@ -31,7 +31,8 @@ export interface Setting {
 }
 
 /** As each driver's `mostAcks`. */
-const mostAcksOf = ({ dialect, elects }: Setting): number => (dialect !== 'mariadb' && elects === 'first' ? 2 : 1);
+const mostAcksOf = ({ dialect, elects }: Setting): number =>
+  dialect !== 'mariadb' && elects === 'first' ? 2 : 1;
 
 const acksOf = (setting: Setting): number => (setting.count === 3 ? 1 : mostAcksOf(setting));
 
@@ -96,7 +97,8 @@ export class CommitWorld extends World {
     if (index === 0) {
       db.epoch = 1;
       db.notes.unattached = true;
-      if (this.option !== 'async') db.waits = { acks: isLossless ? acksOf(this.setting) : 1, forever: isLossless };
+      if (this.option !== 'async')
+        db.waits = { acks: isLossless ? acksOf(this.setting) : 1, forever: isLossless };
       return;
     }
     db.applies = true;

@@ -63,7 +63,10 @@ export const reload = (world: PostgresqlWorld, node: Node): void => {
     : world.nodes.find(({ id }) => addressOf(id) === sourceIn(pg.loaded));
   if (source?.index !== server.master) db.connection = undefined;
   Object.assign(server, { master: source?.index, replicates: source !== undefined });
-  db.waits = standbyNamesOf(pg) === '' ? undefined : { acks: Number(/^ANY (\d)/.exec(standbyNamesOf(pg))?.[1] ?? 1), forever: true };
+  db.waits =
+    standbyNamesOf(pg) === ''
+      ? undefined
+      : { acks: Number(/^ANY (\d)/.exec(standbyNamesOf(pg))?.[1] ?? 1), forever: true };
   release(world, node);
 };
 

@@ -1,8 +1,15 @@
 /** What a timed run leaves for the daemon and for the next one. */
-import { firstNotes } from '../../../../../src/model/backup-status.ts';
+
 import { expect, it } from 'vitest';
 import type { Manifest } from '../../../../../src/backup/mysql/full/manifest.ts';
-import { backupFailed, begun, isResting, made, seenFrom } from '../../../../../src/backup/mysql/full/notes.ts';
+import {
+  backupFailed,
+  begun,
+  isResting,
+  made,
+  seenFrom,
+} from '../../../../../src/backup/mysql/full/notes.ts';
+import { firstNotes } from '../../../../../src/model/backup-status.ts';
 
 const hour = 3_600_000;
 const schedule = { every: 24 * hour };

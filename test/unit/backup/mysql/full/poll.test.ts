@@ -1,10 +1,11 @@
 /** One look at the target, and what it comes to for the other hosts. */
-import { firstNotes } from '../../../../../src/model/backup-status.ts';
+
 import { beforeEach, expect, it } from 'vitest';
 import { publishHostState } from '../../../../../src/backup/mysql/full/election.ts';
 import { pollBackupTarget } from '../../../../../src/backup/mysql/full/poll.ts';
 import type { SourceEligibility } from '../../../../../src/backup/mysql/servers/source.ts';
 import type { BackupJobStatus } from '../../../../../src/model/backup-status.ts';
+import { firstNotes } from '../../../../../src/model/backup-status.ts';
 import { unseen } from '../../../../../src/model/job-status.ts';
 import { backups } from '../../../../support/data/backups.ts';
 

@@ -1,10 +1,11 @@
 /** What a timed backup notes when it fails, and which server it may read. */
-import { firstNotes } from '../../../../../src/model/backup-status.ts';
+
 import { expect, it } from 'vitest';
 import { makeDue } from '../../../../../src/backup/mysql/jobs/backup-scheduled.ts';
 import type { Target } from '../../../../../src/backup/mysql/jobs/target.ts';
 import type { SourceEligibility } from '../../../../../src/backup/mysql/servers/source.ts';
 import type { BackupJobStatus } from '../../../../../src/model/backup-status.ts';
+import { firstNotes } from '../../../../../src/model/backup-status.ts';
 import { OperatorError } from '../../../../../src/model/errors.ts';
 import { backups } from '../../../../support/data/backups.ts';
 import { AnsweringSql } from '../../../../support/fakes/answering-sql.ts';
