@@ -1,15 +1,17 @@
-/** Beside thirty busy processes, a PostgreSQL primary's agent is killed: the next one renews the lease before the server is stopped. */
+/** Beside thirty busy processes, a primary's agent is killed: the next one renews the lease before the server is fenced. */
 import { expect, it, onTestFinished } from 'vitest';
 import { weighAsSessions } from '../../../lab/bed/cgroup.ts';
 import { faultsOf, startLoad } from '../../../lab/client/load.ts';
-import { hurried, layCluster, postgresqlYaml } from '../../../lab/cluster/cluster.ts';
+import { agentYaml, hurried, layCluster, withoutOrchestrator } from '../../../lab/cluster/cluster.ts';
+import { untilConverged } from '../../../lab/cluster/look.ts';
 import { cluster, shareCluster } from '../../../lab/cluster/shared.ts';
+import { primaryHostOf } from '../../../lab/cluster/standing.ts';
 import { delayStart, expectNoGap, shownOf } from '../../support/failover/restart.ts';
-import { untilWhole } from '../../support/postgresql/cluster.ts';
 
+// Debian 12's systemd can use the processor's controller on any machine. The later one of PostgreSQL's hosts needs cgroup v2.
 shareCluster(async () => {
-  const yaml = hurried(postgresqlYaml);
-  const laid = await layCluster({ name: 'starved', server: 'postgresql', yaml, cpuGroup: true });
+  const yaml = hurried(withoutOrchestrator(agentYaml));
+  const laid = await layCluster({ name: 'starved', yaml, cpuGroup: true });
   await laid.bed.bootAll();
   return laid;
 });
@@ -30,16 +32,16 @@ while read -r -d '' lease </run/hostkeel/lease; [[ $lease == *pid=$pid[!0-9]* ]]
 echo $(((\${EPOCHREALTIME/./} - from) / 1000))`;
 
 it('takes every write, also through a restart that takes longer than a lease', async () => {
-  const primary = await untilWhole(cluster.hosts);
+  await untilConverged(cluster.hosts, 240_000);
+  const primary = await primaryHostOf(cluster.hosts);
   await primary.run(['sh', '-ec', delegate]);
   const load = await startLoad(cluster, { idle: false, watchMs: 500 });
-  const start = await shownOf(primary, 'hostkeel-db', 'InvocationID');
+  const start = await shownOf(primary, 'mariadb', 'InvocationID');
   onTestFinished(() => weighAsSessions(1));
   weighAsSessions(30);
   const undo = await delayStart(primary, 'hostkeel', 4);
   await expectNoGap(load, () => primary.run(['systemctl', 'restart', '--no-block', 'hostkeel']));
   await undo();
-  console.log('the renewer has kept the lease');
 
   await primary.run(['systemd-run', '--unit=busy', '--property=RuntimeMaxSec=30', 'sh', '-c', busy]);
   console.log(await primary.run(['sh', '-c', 'grep . /sys/fs/cgroup/cpu/*.slice/*/cpu.shares; :']));
@@ -50,7 +52,8 @@ it('takes every write, also through a restart that takes longer than a lease', a
   await load.untilAcknowledged(Date.now() + 4_000, [primary], 20_000);
   console.log(`load: ${await primary.run(['cat', '/proc/loadavg'])}`);
   await primary.exec(['systemctl', 'stop', 'busy']);
-  expect(await shownOf(primary, 'hostkeel-db', 'InvocationID')).toBe(start);
+  expect(await shownOf(primary, 'mariadb', 'InvocationID')).toBe(start);
   expect(await primary.journal('hostkeel.service')).not.toContain('Watchdog timeout');
+  expect(await primary.journal()).not.toContain('was fenced');
   expect(faultsOf(await load.stop(cluster.hosts))).toEqual([]);
 }, 400_000);
