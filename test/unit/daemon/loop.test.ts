@@ -131,14 +131,15 @@ describe('the loop', () => {
     },
   );
 
-  it('runs a cycle at the instant at which a wait may be over', async () => {
+  it('runs a cycle at the instant at which a wait may be over, or soon if that came during the last', async () => {
     const waiting = (due: number) => () =>
       ({
         ...snapshot('waiting', 'every previous primary is fenced'),
+        facts: { at: { mono: 0 } },
         plan: { stages: [{ stop: { kind: 'wait', due } }] },
       }) as unknown as Snapshot;
-    const { slept } = await turns([waiting(123), waiting(60_000), waiting(0)]);
-    expect(slept).toEqual([123, 5_000, 5_000]);
+    const { slept } = await turns([waiting(123), waiting(60_000), waiting(0), waiting(1)]);
+    expect(slept).toEqual([123, 5_000, 5_000, 250]);
   });
 
   it('logs a summary once, until something changes', async () => {

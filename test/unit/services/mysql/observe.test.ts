@@ -33,10 +33,13 @@ describe('a host with a server', () => {
       [{ socket: '/run/db/s.sock' }, 1],
       // For its plugins and time zones.
       [{ socket: '/run/db/s.sock' }, 5],
+      // For the accounts that keep replicas out.
+      [{ socket: '/run/db/s.sock' }, 1],
       // For its events and roles.
       [{ socket: '/run/db/s.sock' }, 7],
       [{ socket: '/run/db/s.sock' }, 4],
       [{ socket: '/run/db/s.sock' }, 4],
+      [{ socket: '/run/db/s.sock' }, 1],
       [{ socket: '/run/db/s.sock' }, 7],
     ]);
   });
