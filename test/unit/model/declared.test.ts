@@ -36,7 +36,7 @@ it('a stale status has fields only for a reader that takes any age', () => {
     undefined,
   ]);
   expect(report.anyAge(aged(staleAfterMs + 1), 'db').lag).toBe(3);
-  expect(report.fresh(undefined, 'db')).toMatchObject({ lag: undefined, down: false });
+  expect(report.fresh(undefined, 'db')).toEqual({ down: false, peers: [] });
 });
 
 it('a writer leaves out what is undefined, and keeps null and false', () => {
