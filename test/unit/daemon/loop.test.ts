@@ -132,12 +132,14 @@ describe('the loop', () => {
   );
 
   it('runs a cycle at the instant at which a wait may be over, or soon if that came during the last', async () => {
-    const waiting = (due: number, mono = 0) => () =>
-      ({
-        ...snapshot('waiting', 'every previous primary is fenced'),
-        facts: { at: { mono } },
-        plan: { stages: [{ stop: { kind: 'wait', due } }] },
-      }) as unknown as Snapshot;
+    const waiting =
+      (due: number, mono = 0) =>
+      () =>
+        ({
+          ...snapshot('waiting', 'every previous primary is fenced'),
+          facts: { at: { mono } },
+          plan: { stages: [{ stop: { kind: 'wait', due } }] },
+        }) as unknown as Snapshot;
     const { slept } = await turns([waiting(123), waiting(60_000), waiting(0), waiting(-1, -5)]);
     expect(slept).toEqual([123, 5_000, 5_000, 250]);
   });
