@@ -76,6 +76,12 @@ export const joinedNote = declareNote(
   },
 );
 
+export const tornSourceNote = declareNote(
+  '<service>.torn-source',
+  "The receiver has stopped at the torn end of one of the primary's binary logs, and was started again",
+  { executed: field.text('what the replica had applied by then') },
+);
+
 export const drainNote = declareNote(
   '<service>.drain',
   'The replica has stopped receiving, because the primary moves',

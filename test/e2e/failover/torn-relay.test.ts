@@ -100,6 +100,22 @@ describe.each(['mariadb', 'mysql', 'postgresql'] as const)('%s', (server) => {
     400_000,
   );
 
+  if (server === 'mariadb')
+    it("a rebuilt replica gets past the torn end of its primary's binary log", async () => {
+      let torn: Host | undefined;
+      await mends(async (replica) => {
+        torn = replica;
+        await crash(replica, 'last=$(tail -n 1 binlog.index); head -c 60 $last | tail -c 56 >> $last');
+      });
+      await untilConverged(cluster.hosts);
+      const former = await primaryHostOf(cluster.hosts);
+      await former.run(['agent', 'switchover', '--to', torn?.address ?? '', '--yes'], { timeoutMs: 120_000 });
+      await untilConverged(cluster.hosts);
+      await former.run(['agent', 'rebuild', '--yes'], { timeoutMs: 240_000 });
+      await untilStreamed(cluster.hosts, 'past the torn end', 60_000);
+      expect(await former.journal()).toContain('binlog truncated in the middle of event');
+    }, 600_000);
+
   if (server === 'mysql')
     it('stops after five resets that fail alike, with a remedy that works', async () => {
       await mends(async (replica) => {

@@ -48,6 +48,10 @@ const isFatal = (error: string, why: RegExp): boolean => /\berror 1236\b/i.test(
 /** The source has purged binary logs that this server still needs. */
 export const isPurged = (error: string): boolean => isFatal(error, /\bpurged\b/i);
 
+/** MariaDB leaves the half-written event of a crash at the end of a binary log. A new connection begins with the next log. */
+export const isAtTornEnd = ({ io, sql, error }: ReplicationState): boolean =>
+  io === 'stopped' && sql === 'running' && isFatal(error, /truncated in the middle of event/);
+
 /** The source lacks transactions that this server has, or does not know its position. */
 const isMissing = (error: string): boolean =>
   isFatal(error, /not in the \w+'s binlog|missing the GTID|has more GTIDs than|could not find first log/i);

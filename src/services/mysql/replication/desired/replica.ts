@@ -19,6 +19,7 @@ import {
   rebuildNote,
   renewalNote,
   strandedNote,
+  tornSourceNote,
 } from '../../notes.ts';
 import type { ReplicationState } from '../../observed.ts';
 import { isDelayed, wantedDelay } from '../../readers/choice.ts';
@@ -26,7 +27,7 @@ import { ownStopWants } from '../../readers/turning.ts';
 import { sourceTls, wrongTls } from '../../tls/replication.ts';
 import { attachWants, isLossless, stillWitness } from './acknowledging.ts';
 import { applyWants } from './apply-received.ts';
-import { isCaughtUp, needsData, resetName, resetOf } from './broken.ts';
+import { isAtTornEnd, isCaughtUp, needsData, resetName, resetOf } from './broken.ts';
 import type { ReplicaContext } from './context.ts';
 import { errantNow, errantWants } from './errant.ts';
 import { disconnectWant } from './fence.ts';
@@ -261,6 +262,25 @@ const reconfigure = (follow: ReplicaContext, credential: Credential, because: st
   return [...noted, ...applying];
 };
 
+/** Connects again once all before the torn event is applied, but only once for each position. */
+const passTornEnd = (follow: ReplicaContext, credential: Credential): readonly Want[] => {
+  const { stage, input, facts, present } = follow;
+  const [torn, { executed }] = [tornSourceNote(input.service), present.server];
+  const because = "the primary's binary log ends in an event that a crash has torn";
+  const applying = applyWants(follow, because);
+  if (applying.length > 0) return applying;
+  if (torn.read(facts.state).executed === executed)
+    return [
+      waitToRun(
+        follow,
+        'a new connection has stopped there too, so it needs another primary: agent switchover --yes',
+      ),
+    ];
+  const tried = note(stage, 'torn-source', { notes: torn.write({ executed }) }, because);
+  const wants = setUp(follow, credential, because, undefined, true);
+  return wants.toSpliced(-1, 0, tried);
+};
+
 /** The wants of a server that replicates from the primary, or did when `noted` was written. */
 const whileFollowing = (
   follow: ReplicaContext,
@@ -283,6 +303,8 @@ const whileFollowing = (
     const over = isCaughtUp(follow) ? [...passing, rebuildNote, joinedNote] : passing;
     return [...(isNoted ? [] : [following]), ...forget(follow, over)];
   }
+  if (replication !== undefined && isAtTornEnd(replication) && isPrimaryWritable(follow))
+    return passTornEnd(follow, credential);
   if (lacksLogin(replication, credential)) {
     const statements = [
       ...dialect.stopReplication,
