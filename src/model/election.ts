@@ -21,6 +21,19 @@ export interface Outage {
   readonly votedAt?: number;
 }
 
+/** What a drained witness last reported. */
+export interface LastReport {
+  readonly witness: { readonly epoch: number; readonly voters: number };
+  /** All that it had received in that epoch. */
+  readonly gtids: string;
+  /** Its agent observed that no earlier than this, ms since this host's boot. */
+  readonly at: number;
+  /** Its agent had acknowledged a successor's claim. */
+  readonly knowsSuccessor: boolean;
+}
+
+export type LastReports = { readonly [instance: string]: LastReport };
+
 /** This agent's part in the election. */
 export interface Election {
   readonly elects: Elects;
@@ -33,6 +46,8 @@ export interface Election {
   /** The operator's order that forbids a failover, as the arbiter last reported it. */
   readonly forbidden?: string;
   readonly outage?: Outage;
+  /** Absent while a primary takes writes. */
+  readonly lastReports?: LastReports;
 }
 
 /** What an agent that takes part in elections publishes. */

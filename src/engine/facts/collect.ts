@@ -80,7 +80,7 @@ const askedOf = ({ members, incarnation }: MemberList, { voters }: AgentState): 
 };
 
 const withElection = (memory: Memory, facts: Facts, askedAt: number): Facts => {
-  const { at, identity, published = {}, peers, roles, arbiter } = facts;
+  const { at, identity, published = {}, peers, peersAsked, roles, arbiter } = facts;
   const self = lastKnown(identity)?.value.instance;
   const [service, own] =
     Object.entries(published).find(([, report]) => serverReport.decode(report).elects) ?? [];
@@ -91,6 +91,7 @@ const withElection = (memory: Memory, facts: Facts, askedAt: number): Facts => {
     service,
     own,
     peers,
+    peersAsked,
     roles,
     arbiter,
     askedAt,

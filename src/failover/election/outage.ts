@@ -15,6 +15,7 @@ import { staleAfterMs } from '../../model/report.ts';
 import type { ClaimEntry, RoleRecord } from '../../model/roles.ts';
 import type { Instant } from '../../model/time.ts';
 import { diskReport } from '../disk/report.ts';
+import { keepReports } from '../lossless/last-reports.ts';
 import type { ServerReport } from '../role/server-report.ts';
 import { serverReport } from '../role/server-report.ts';
 import { peerOf } from '../role/voters.ts';
@@ -27,6 +28,7 @@ export interface ElectionInput {
   readonly service: string;
   readonly own: object;
   readonly peers: readonly PeerAnswer[];
+  readonly peersAsked?: number | undefined;
   readonly roles: Reading<RoleRecord>;
   readonly arbiter?: Reading<ArbiterView> | undefined;
   /** When a primary last asked this agent for its lease, or else when the agent started; ms since boot. */
@@ -176,14 +178,16 @@ export const trackElection = (tracked: Tracked | undefined, snapshot: ElectionIn
   const forbidden = forbiddenBy(before, seen);
   const hasSeenPrimary = before?.hasSeenPrimary === true || seen.report?.readOnly === false;
   const isColdStart = !hasSeenPrimary && awaitsArbiter(before, snapshot) && !isUnderWay(snapshot, opened);
+  const cause = causeOf(seen);
+  const isServed = top === opened && cause === undefined;
   const election = {
     elects,
     hearsPrimary: votes && !seen.isOwn && top.terms?.named === true,
     hasSeenPrimary,
     ...(isColdStart ? { isColdStart } : {}),
     ...(forbidden === undefined ? {} : { forbidden }),
+    ...(!isServed && { lastReports: keepReports(before?.lastReports ?? {}, snapshot, record, opened) }),
   };
-  const cause = causeOf(seen);
   // Time during which failover is forbidden does not count, so that the arbiter has its head start afterwards.
   if (
     cause === undefined ||

@@ -72,7 +72,7 @@ export const evidenceOf = (input: RoleInput, record: RoleRecord, claimed?: numbe
     instance === self.instance ||
     recordStatusOf(input, instance)?.acknowledged === claimed;
   const isFinal = (replica: VoterReport): boolean =>
-    receivedIn(replica, epoch)?.final === true && knowsClaim(replica.voter);
+    receivedIn(replica, epoch)?.final === true && (replica.isLost === true || knowsClaim(replica.voter));
   const abstainers = abstainersOf(gtid, replicas, epoch);
   const isOver =
     claimed === undefined || recordStatusOf(input, opened.holder.instance)?.closedEpochs.includes(epoch);
@@ -132,7 +132,10 @@ const names = (reports: readonly VoterReport[]): readonly string[] =>
 
 export const unprovable = ({ opened, absent, dropped }: Evidence, whatFor: string): RoleDecision => {
   const { instance } = opened.holder;
-  const lost = names(dropped).map((name) => `${name} lost its relay log before it had applied it`);
+  const lost = dropped.map(
+    ({ voter, isLost }) =>
+      `${nameOfVoter(voter)} ${isLost ? 'had received more, and no longer answers' : 'lost its relay log before it had applied it'}`,
+  );
   return {
     kind: 'refuse',
     exit: 'refused',

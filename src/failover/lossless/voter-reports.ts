@@ -9,6 +9,7 @@ import type { SetKeeper } from '../in-sync/set.ts';
 import { outsideSet } from '../in-sync/set.ts';
 import { freshServer } from '../role/server-report.ts';
 import type { Gtids, RoleInput } from '../role/types.ts';
+import { lastReportOf } from './last-reports.ts';
 import type { DurabilityReport } from './report.ts';
 import { unionOf } from './testimony.ts';
 
@@ -26,6 +27,8 @@ export interface VoterReport extends SetKeeper {
   readonly rejoins?: boolean | undefined;
   /** It is outside the in-sync set: no successor waits for it. */
   readonly isOut?: boolean;
+  /** It no longer reports. `durability` has its last report as a drained witness. */
+  readonly isLost?: boolean;
 }
 
 export interface VoterReports {
@@ -61,6 +64,10 @@ export const voterReportsOf = (
     list,
     (instance) => all.find(({ voter }) => voter.instance === instance) ?? {},
   );
+  // A later claimant may have taken writes, although SSM does not show its `opened` entry yet.
+  const mayHaveServed = ({ voter, server }: VoterReport): boolean =>
+    server === undefined &&
+    record.writers.some((entry) => entry.epoch > epoch && entry.holder.instance === voter.instance);
   return {
     primary:
       primary && fenced === epoch && fencedWith !== undefined
@@ -68,10 +75,20 @@ export const voterReportsOf = (
         : primary,
     replicas: all
       .filter(({ voter }) => voter.instance !== holder.instance)
-      .map((one) => (out.includes(one.voter.instance) ? { ...one, isOut: true } : one)),
+      .map((one) =>
+        out.includes(one.voter.instance) && !mayHaveServed(one) ? { ...one, isOut: true } : one,
+      ),
     keepers: all.filter(({ inSync }) => inSync !== undefined).map(({ voter }) => voter),
   };
 };
+
+const lost = {
+  wanted: 'lossless',
+  capable: true,
+  commits: 'async',
+  acknowledges: false,
+  stalled: false,
+} as const;
 
 export const voterReportsIn = (input: RoleInput, record: RoleRecord, opened: ClaimEntry): VoterReports => {
   const { self, local, durability } = input;
@@ -86,7 +103,15 @@ export const voterReportsIn = (input: RoleInput, record: RoleRecord, opened: Cla
     durability: durability?.report,
     inSync: durability?.inSync,
   };
-  return voterReportsOf(input, own, record, opened);
+  const reports = voterReportsOf(input, own, record, opened);
+  const orLast = (replica: VoterReport): VoterReport => {
+    const isSilent = replica.durability === undefined && replica.isOut !== true;
+    const last = isSilent ? lastReportOf(input, record, opened, replica.voter.instance) : undefined;
+    if (last === undefined) return replica;
+    const received = { epoch: opened.epoch, gtids: last.gtids, final: true };
+    return { ...replica, isLost: true, durability: { ...lost, witness: last.witness, received } };
+  };
+  return { ...reports, replicas: reports.replicas.map(orLast) };
 };
 
 /** Outside the in-sync set, a replica counts only once it has applied everything: what it has beyond the successor would be errant. */

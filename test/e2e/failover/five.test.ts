@@ -1,9 +1,11 @@
 /** Five hosts: one acknowledgement is enough for MariaDB, so all replicas that are in sync have to tell what they received. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { describeSeen, faultsOf, startLoad } from '../../../lab/client/load.ts';
 import { agentYamlFor, type Cluster } from '../../../lab/cluster/cluster.ts';
 import { untilOutOfSync } from '../../../lab/cluster/in-sync.ts';
 import { untilConverged } from '../../../lab/cluster/look.ts';
+import { topEpoch } from '../../../lab/cluster/record.ts';
 import { settledCluster } from '../../../lab/cluster/standing.ts';
 import { isLossless } from '../../support/failover/durability.ts';
 import { loseWithUnapplied, releaseInRecovery } from '../../support/failover/unapplied.ts';
@@ -28,6 +30,25 @@ it('loses no row that one of four replicas had received and not applied, and the
   await untilConverged(cluster.hosts, 180_000);
   const seen = await load.stop(cluster.hosts);
   console.log(describeSeen('power off among five', seen));
+  expect(faultsOf(seen)).toEqual([]);
+}, 600_000);
+
+it('loses the primary and ten seconds later a replica, and goes on without both', async () => {
+  const load = await startLoad(cluster, { idle: false });
+  const others = cluster.hosts.filter((host) => host !== load.writer);
+  await load.writer.pullPlug();
+  await sleep(10_000);
+  const { holder } = await topEpoch(cluster.aws);
+  const claimant = cluster.group.instances.find(({ id }) => id === holder)?.address;
+  const replica = others.findLast(({ address }) => address !== claimant);
+  if (replica === undefined) throw new Error('there is no replica');
+  await replica.pullPlug();
+  const left = others.filter((host) => host !== replica);
+  await load.untilAcknowledged(Date.now(), left, 120_000);
+  await Promise.all([load.writer.boot(), replica.boot()]);
+  await untilConverged(cluster.hosts, 180_000);
+  const seen = await load.stop(cluster.hosts);
+  console.log(describeSeen('a second loss in a failover', seen));
   expect(faultsOf(seen)).toEqual([]);
 }, 600_000);
 

@@ -5,7 +5,10 @@ import { decideInSync } from '../../../../src/failover/in-sync/decide.ts';
 import { type CommitHistory, commitsAgain, play } from '../../../support/failover/model/commits/events.ts';
 import {
   comingsAndGoings,
+  historiesOf,
   lateReturns,
+  one,
+  primary,
   twoLosses,
 } from '../../../support/failover/model/commits/histories.ts';
 import { calm, recovered } from '../../../support/failover/model/commits/liveness.ts';
@@ -24,6 +27,18 @@ describe('a cluster with the in-sync set', { timeout: 120_000 * times }, () => {
     [
       'a replica of five MariaDB hosts, and any host ten seconds later',
       twoLosses({ dialect: 'mariadb' }, fc.constant(10_000), fc.integer({ min: 1, max: 4 })),
+    ],
+    [
+      'the primary of five MariaDB hosts, and a replica other than its successor ten seconds later',
+      historiesOf(
+        { count: 5, dialect: 'mariadb', picks: 'executed' },
+        one(['host loses power'], primary, fc.constant(10_000)),
+        one(['host loses power', 'host is cut off'], fc.integer({ min: 2, max: 4 }), fc.constant(0)),
+      ),
+    ],
+    [
+      'the primary of five MariaDB hosts with DynamoDB, and any host ten seconds later',
+      twoLosses({ dialect: 'mariadb', roleStore: 'dynamodb' }, fc.constant(10_000), fc.constant(0)),
     ],
     [
       'the primary of five MariaDB hosts, and any host once the failover is over',
@@ -47,6 +62,7 @@ describe('a cluster with the in-sync set', { timeout: 120_000 * times }, () => {
   it.each<[string, Histories, number]>([
     ['3 hosts', comingsAndGoings({ count: 3 }), 30],
     ['5 hosts', comingsAndGoings({ count: 5 }), 15],
+    ['5 hosts, two of which are lost in one failover', twoLosses({}, fc.nat(16_000), fc.constant(0)), 15],
     ['7 hosts', comingsAndGoings({ count: 7, elects: 'first' }), 6],
     ['3 hosts of two releases', comingsAndGoings({ count: 3 }, releases), 20],
     ['5 hosts of two releases', comingsAndGoings({ count: 5, elects: 'first' }, releases), 10],
