@@ -63,6 +63,9 @@ export const lacksData = (reported: ReturnType<typeof publishedOf>): boolean =>
   (reported.blank === true && reported.replicatesFrom === undefined) ||
   (reported.dialect !== undefined && reported.server === undefined && reported.readOnly === undefined);
 
+/** It runs an older series, and acknowledges within seconds if no other replica does. */
+const mayStandIn = ({ inSync }: ReturnType<typeof publishedOf>): boolean => inSync?.unfit === 'outdated';
+
 const acknowledgerOf = (reports: Reports, voter: Voter): Acknowledger => {
   const say = (acknowledges: boolean | undefined, because: string, soon = false): Acknowledger => ({
     voter,
@@ -92,7 +95,8 @@ const acknowledgerOf = (reports: Reports, voter: Voter): Acknowledger => {
     const because = 'it has not caught up since it restarted or began to replicate';
     return say(true, because, acts && lag <= successorLagSeconds);
   }
-  if (reported.passive !== undefined) return say(false, reported.passive);
+  if (reported.passive !== undefined)
+    return say(false, reported.passive, mayStandIn(reported) && report.witness !== undefined);
   if (mutedIn(reported.inSync?.set, reports.top.epoch).includes(voter.instance)) {
     const { unfit } = reported.inSync ?? {};
     const because =
@@ -158,7 +162,11 @@ export const unableReplicas = (reports: Reports): readonly Acknowledger[] =>
     const cannotWrite =
       reported.inSync?.unfit === 'full' ||
       diskReport.anyAge(statusOf(reports, voter), reports.service).diskStalled;
-    return reported.passive !== undefined || cannotWrite || (isStuck && acknowledges !== true && !soon);
+    return (
+      (reported.passive !== undefined && !mayStandIn(reported)) ||
+      cannotWrite ||
+      (isStuck && acknowledges !== true && !soon)
+    );
   });
 
 export interface WitnessCount {

@@ -56,6 +56,8 @@ interface Context {
   readonly acks: number;
   /** The other voters. */
   readonly replicas: readonly string[];
+  /** The primary that a failover has just replaced. It has been waited for already. */
+  readonly replaced: string | undefined;
 }
 
 const without = (all: readonly string[], ...others: readonly (readonly string[])[]): readonly string[] =>
@@ -71,14 +73,15 @@ const isFit = (context: Context, instance: string): boolean => {
 };
 
 /** Undefined for a replica whose agent alone is stopped, where no failover could do without that agent's vote. */
-const patienceFor = ({ input, primary, list }: Context, instance: string): number | undefined => {
+const patienceFor = ({ input, primary, list, replaced }: Context, instance: string): number | undefined => {
   const { status, isRefused, address = '' } = peerOf(input, instance) ?? {};
   const isVoteNeeded = list.members.length - 2 < quorumOf(list.members.length);
   if (isRefused && isVoteNeeded && primary.sendsTo.includes(address)) return undefined;
   const isThere = status
     ? isUnobserved(status, input.service) || freshServer(input, instance).readOnly !== undefined
     : isRefused;
-  return isThere ? inSyncPatienceMs.unfit : inSyncPatienceMs.lost;
+  if (isThere) return inSyncPatienceMs.unfit;
+  return instance === replaced ? 0 : inSyncPatienceMs.lost;
 };
 
 /** A voter's report counts at any age, but only from before it acknowledged a successor, which relies on that report. */
@@ -142,12 +145,25 @@ const decide = (context: Context, before: UnfitSince): InSyncDecision => {
   const isMixed = replicas.some((one) => isOlderAgent(freshServer(input, one)));
   const mayShrink = input.local.open && !isMixed && without(fit, set.muted).length >= acks;
   const muting = mayShrink ? without(overdue, set.muted) : [];
-  // A replica that lags or is nearly full is better than none.
-  const isShort = new Set([...without(acknowledging, overdue), ...fit]).size < acks;
-  const mayStandIn = (one: string): boolean =>
-    isWitness(context, one) && freshServer(input, one).passive === undefined;
-  const returning = set.muted.filter((one) => isMixed || fit.includes(one) || (isShort && mayStandIn(one)));
-  const next = advance(context, muting, returning);
+
+  const isPassive = (one: string): boolean => freshServer(input, one).passive !== undefined;
+  const active = without(acknowledging, overdue).filter((one) => !isPassive(one));
+  const isShort = new Set([...active, ...fit]).size < acks;
+  // A replica that lags, is nearly full or runs an older series is better than none.
+  const helpers = replicas.filter(
+    (one) =>
+      isShort &&
+      isWitness(context, one) &&
+      (!isPassive(one) || freshServer(input, one).inSync?.unfit === 'outdated'),
+  );
+  const returning = set.muted.filter((one) => isMixed || fit.includes(one) || helpers.includes(one));
+  const advanced = advance(context, muting, returning);
+  const standIns = replicas.filter(
+    (one) =>
+      (helpers.includes(one) && isPassive(one)) ||
+      (set.standIns.includes(one) && !advanced.out.includes(one)),
+  );
+  const next = { ...advanced, standIns };
   // Without an exception, the list of voters does not matter.
   const stays = isDeepStrictEqual(next, set.muted.length === 0 ? { ...set, voters: list.number } : set);
   const lockDueOf = (one: string): number =>
@@ -189,5 +205,8 @@ export const decideInSync = (
     list.members.map(({ instance }) => instance),
     [input.self.instance],
   );
-  return decide({ input, primary, list, set, replicas, acks: opened.lossless.acks }, unfitSince);
+  const before = record?.writers.find(({ epoch }) => epoch === opened.epoch - 1);
+  const isFailover = opened.lostAt !== undefined || opened.recoveryUid !== null;
+  const replaced = isFailover && set.number === 0 ? before?.holder.instance : undefined;
+  return decide({ input, primary, list, set, replicas, acks: opened.lossless.acks, replaced }, unfitSince);
 };

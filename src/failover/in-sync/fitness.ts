@@ -10,15 +10,18 @@ const leastFreeBytes = 16 * 1024 ** 2;
 export interface ReplicaState {
   readonly isMuted: boolean;
   readonly passive: string | undefined;
+  /** It is passive only because it runs an older series. */
+  readonly isOutdated?: boolean;
   readonly streams: boolean;
   /** Undefined unless it receives and applies. */
   readonly lagSeconds: number | undefined;
   readonly freeBytes: number | undefined;
 }
 
-/** Undefined if it should. A change of the text wakes the other agents, so it holds no figure. */
+/** A change of the text wakes the other agents, so it holds no figure. */
 const reasons = {
   passive: 'it is passive',
+  outdated: 'it runs an older series',
   full: 'its disk is full',
   disconnected: 'it receives nothing from the primary',
   halted: 'it does not apply what it receives',
@@ -29,11 +32,13 @@ const reasons = {
 export const whyUnfit = ({
   isMuted,
   passive,
+  isOutdated,
   streams,
   lagSeconds,
   freeBytes,
 }: ReplicaState): keyof typeof reasons | undefined => {
-  if (passive !== undefined) return 'passive';
+  if (passive !== undefined)
+    return isOutdated && streams && lagSeconds !== undefined ? 'outdated' : 'passive';
   if (freeBytes !== undefined && freeBytes < leastFreeBytes) return 'full';
   if (!streams) return 'disconnected';
   if (lagSeconds === undefined) return 'halted';

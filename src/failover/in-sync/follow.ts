@@ -16,6 +16,6 @@ export const setToKeep = (input: Input, noted: InSyncSet | undefined): InSyncSet
   const opened = record && lastActivated(record);
   if (set === undefined || set.epoch !== opened?.epoch || set.muted.length === 0) return set;
   return isOlderAgent(freshServer(input, opened.holder.instance))
-    ? everyVoter(set.epoch, set.voters, set.number + 1)
+    ? { ...everyVoter(set.epoch, set.voters, set.number + 1), standIns: set.standIns }
     : set;
 };

@@ -18,6 +18,9 @@ export const inSyncFields = {
   leaving: instances('those of them that can no longer acknowledge, and whose commits are all in `needs`'),
   needs: field.text("the primary's position by then; empty without `leaving`"),
   out: instances('those of them whose commits are on other replicas, so that no successor needs them'),
+  standIns: instances(
+    'the voters of an older series that acknowledge for want of others, until they are `out` again',
+  ).default([]),
 };
 
 const setShape = z.object(inSyncFields);
@@ -33,7 +36,7 @@ export const inSyncShape = z.object({
     .string()
     .exactOptional()
     .describe(
-      'why its server should not acknowledge: `passive`, `full`, `disconnected`, `halted` or `behind`',
+      'why its server should not acknowledge: `passive`, `outdated`, `full`, `disconnected`, `halted` or `behind`',
     ),
 });
 export type InSyncReport = Readonly<z.output<typeof inSyncShape>>;
@@ -58,6 +61,7 @@ export const everyVoter = (epoch: number, voters: number, number = 0): InSyncSet
   leaving: [],
   needs: '',
   out: [],
+  standIns: [],
 });
 
 /** Two sets have one number only after the primary's agent has lost its notes or was downgraded. The wider one is safe. */
@@ -69,6 +73,10 @@ export const newestSet = (sets: readonly (InSyncSet | undefined)[]): InSyncSet |
 /** The voters that may not acknowledge that epoch's commits. */
 export const mutedIn = (set: InSyncSet | undefined, epoch: number): readonly string[] =>
   set !== undefined && set.epoch >= epoch ? set.muted : [];
+
+/** Whether a passive voter may have been asked to acknowledge that epoch's commits. */
+export const standsIn = (set: InSyncSet | undefined, epoch: number, instance: string): boolean =>
+  set?.epoch === epoch && set.standIns.includes(instance);
 
 /**
  * The voters that a successor of `opened` does not need. A voter acknowledges again only once a majority has a set that includes

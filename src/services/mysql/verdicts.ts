@@ -236,7 +236,7 @@ export const diskVerdict = (
   const measure = freeRatioMeasure(share);
   if (outcome === 'pass') return { ...say(outcome, found, because.join('; ')), measure };
   const room = [
-    'PURGE BINARY LOGS removes old binary logs, and binlog_expire_logs_seconds in settings does so after a time',
+    'while the server runs, PURGE BINARY LOGS removes old binary logs, and binlog_expire_logs_seconds in settings does so after a time',
     ...(kept === undefined ? [] : ['agent rebuild --forget removes the data that a rebuild has kept']),
   ];
   return { ...say(outcome, found, [...because, ...held, ...room].join('; ')), measure };

@@ -4,6 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Host } from '../../../lab/bed/index.ts';
 import { startLoad } from '../../../lab/client/load.ts';
 import { agentYaml, hurried } from '../../../lab/cluster/cluster.ts';
+import { untilOutOfSync } from '../../../lab/cluster/in-sync.ts';
 import { sql, untilAnswered, untilConverged } from '../../../lab/cluster/look.ts';
 import { primaryHostOf } from '../../../lab/cluster/standing.ts';
 import { operate } from '../../support/journey/steps.ts';
@@ -84,6 +85,17 @@ describe(`MariaDB with Orchestrator, ${sakila ? 'with' : 'without'} sakila`, { t
       await expect
         .poll(() => sql(host, ask), { timeout: 30_000 })
         .toBe('utf8mb4_general_ci\nutf8mb4_general_ci');
+  });
+
+  it('commits through the old series while the upgraded replica is off', async () => {
+    const load = await startLoad(cluster, { idle: false });
+    const [replica = old] = cluster.hosts.filter((host) => host !== old && host !== load.writer);
+    await replica.pullPlug();
+    await load.untilAcknowledged(Date.now(), [load.writer], 30_000);
+    await replica.boot('started');
+    await untilConverged(cluster.hosts, 400_000);
+    await untilOutOfSync(cluster.hosts, old);
+    await expectNothingLost('a reboot beside the old series', load, cluster.hosts);
   });
 
   it('fails over past the old series', async () => {

@@ -91,12 +91,12 @@ export const expectOneSwitchover = ({ rows, writer }: Seen, former: Host): void 
   expect(failed.filter(({ at, sent }) => at < from || sent > to)).toEqual([]);
 };
 
-/** Cuts the upgraded primary's power. The other upgraded host has to succeed it, and its commits to wait although `old` follows. */
+/** Cuts the upgraded primary's power. The other upgraded host has to succeed it, and `old` to acknowledge its commits. */
 export const failOverBeside = async (old: Host, load: Load, hosts: readonly Host[]): Promise<Host> => {
   const [successor = old] = hosts.filter((host) => host !== old && host !== load.writer);
   expect(await operate(successor, 'restart mysql', 4)).toContain('commits would wait');
   await load.writer.pullPlug();
-  const lost = Date.now();
+
   const writable = () => writableHostsOf([old, successor]);
   await until(
     'a server is promoted',
@@ -106,8 +106,7 @@ export const failOverBeside = async (old: Host, load: Load, hosts: readonly Host
   );
   expect(await writable()).toEqual([successor.name]);
   await untilAnswered(successor, ['upgrade'], 0, 'the way back is open');
-  await untilAnswered(successor, ['status'], 1, 'agent upgrade --finish --yes');
-  expect(load.rows().filter((row) => isAcknowledged(row) && row.sent > lost)).toEqual([]);
+  await load.untilAcknowledged(Date.now(), [successor], 60_000);
   return successor;
 };
 

@@ -6,7 +6,7 @@ import type { BaseFacts, ProfileInput } from '../../../engine/profile/profile.ts
 import { decideInSync, type InSyncDecision, type PrimaryState } from '../../../failover/in-sync/decide.ts';
 import { type ReplicaState, whyUnfit } from '../../../failover/in-sync/fitness.ts';
 import { setToKeep } from '../../../failover/in-sync/follow.ts';
-import { type InSyncSet, inSyncFields, mutedIn } from '../../../failover/in-sync/set.ts';
+import { type InSyncSet, inSyncFields, mutedIn, standsIn } from '../../../failover/in-sync/set.ts';
 import { serverReport } from '../../../failover/role/server-report.ts';
 import type { RoleInput } from '../../../failover/role/types.ts';
 import { field } from '../../../model/fields.ts';
@@ -60,6 +60,13 @@ export const mutedVoters = (input: Input, facts: BaseFacts): readonly string[] =
 export const isMuted = (input: Input, facts: BaseFacts): boolean =>
   mutedVoters(input, facts).includes(lastKnown(facts.identity)?.value.instance ?? '');
 
+/** Goes by the set on disk: a stand-in must remember that it has acknowledged. */
+export const isStandIn = (facts: BaseFacts, service: string): boolean => {
+  const record = lastKnown(facts.roles)?.value;
+  const epoch = (record && lastActivated(record)?.epoch) ?? 0;
+  return standsIn(notedSet(facts, service), epoch, lastKnown(facts.identity)?.value.instance ?? '');
+};
+
 export interface OwnServer {
   readonly mute: boolean;
   /** Undefined for a primary, and for a server that does not answer. */
@@ -106,12 +113,15 @@ export const inSyncDecision = (facts: BaseFacts, { role, state }: Primary): InSy
   return decideInSync(role, state, start === startOf(role) ? since : {});
 };
 
-const setText = ({ muted, out }: InSyncSet): string =>
-  muted.length === 0
-    ? 'all voters are in sync'
-    : muted
-        .map((one) => `${one} ${out.includes(one) ? 'is outside the in-sync set' : 'may not acknowledge'}`)
-        .join(', ');
+const setText = ({ muted, out, standIns }: InSyncSet): string =>
+  [
+    ...muted.map(
+      (one) => `${one} ${out.includes(one) ? 'is outside the in-sync set' : 'may not acknowledge'}`,
+    ),
+    ...standIns
+      .filter((one) => !muted.includes(one))
+      .map((one) => `${one} acknowledges, although it runs an older series`),
+  ].join(', ') || 'all voters are in sync';
 
 const storing = (service: string, facts: BaseFacts, set: InSyncSet): Want =>
   evenPaused(

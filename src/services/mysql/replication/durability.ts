@@ -10,6 +10,7 @@ import type { Gtids } from '../../../failover/role/types.ts';
 import { hasBeenOutdated } from '../../../failover/upgrade/order.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Holder, Origin, RoleRecord } from '../../../model/roles.ts';
+import { isStandIn } from '../../common/replication/in-sync.ts';
 import { currentNote, isUnattached, witnessNote } from '../../common/replication/notes.ts';
 import type { Marker } from '../datadir/marker.ts';
 import type { Dialect } from '../dialect/dialect.ts';
@@ -90,7 +91,9 @@ const testimony = (service: string, facts: BaseFacts, { dialect, marker, server 
   if (isFormer && isAtRest && isUnattached(facts, service)) return { abstains: opened.epoch };
   // No successor could fetch what an old series cannot apply. All that it has acknowledged is in its witness's note.
   const isStuck =
-    Boolean(replication?.applierError) && hasBeenOutdated(facts, service, server.version, opened.epoch);
+    Boolean(replication?.applierError) &&
+    hasBeenOutdated(facts, service, server.version, opened.epoch) &&
+    !isStandIn(facts, service);
   const replica = {
     follows: replication !== undefined && replication.host === addressOf(facts, opened.holder.instance),
     receives: replication !== undefined && replication.io !== 'stopped',

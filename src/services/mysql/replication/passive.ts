@@ -1,4 +1,4 @@
-/** Decides whether this server is passive: it replicates, but acknowledges no commit and is promoted only by an operator. Pure. */
+/** Decides whether this server is passive: it replicates, but acknowledges only as a stand-in and is promoted only by an operator. Pure. */
 import { isReader } from '../../../cluster/readers.ts';
 import type { BaseFacts, ProfileInput } from '../../../engine/profile/profile.ts';
 import { whyOutdated } from '../../../failover/upgrade/order.ts';

@@ -6,7 +6,7 @@ import { isGone } from '../../../../failover/role/voters.ts';
 import { lastKnown } from '../../../../model/reading.ts';
 import { staleAfterMs } from '../../../../model/report.ts';
 import type { Want } from '../../../../model/want.ts';
-import { isMuted } from '../../../common/replication/in-sync.ts';
+import { isMuted, isStandIn } from '../../../common/replication/in-sync.ts';
 import {
   inIncarnation,
   isUnattached,
@@ -31,8 +31,10 @@ const votesIn = ({ present: { role } }: ReplicaContext): number | undefined =>
 
 /** Only voters are asked before a failover, so a lossless primary must get acknowledgements only from voters. */
 const shouldAcknowledge = (follow: ReplicaContext): boolean => {
-  if (follow.present.role.local.passive !== undefined || isMuted(follow.input, follow.facts)) return false;
-  const wanted = wantedOf(follow.input.options, follow.facts);
+  const { input, facts, present } = follow;
+  if (isMuted(input, facts)) return false;
+  if (present.role.local.passive !== undefined && !isStandIn(facts, input.service)) return false;
+  const wanted = wantedOf(input.options, facts);
   return isLossless(follow) || wanted === 'lossless' ? votesIn(follow) !== undefined : wanted === 'semi-sync';
 };
 

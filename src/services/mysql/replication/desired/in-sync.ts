@@ -1,5 +1,6 @@
 /** The part of MySQL and MariaDB in the in-sync set: what a replica reports, and the primary's locks. Pure. */
 
+import { isReader } from '../../../../cluster/readers.ts';
 import { lastActivated, sameHolder } from '../../../../cluster/record/epochs.ts';
 import { newestVoters } from '../../../../cluster/voters/listed.ts';
 import type { BaseFacts, ProfileInput } from '../../../../engine/profile/profile.ts';
@@ -43,6 +44,7 @@ export const publishServerInSync = (input: Input, observed: Observed, facts: Fac
   const replica = server?.readOnly
     ? {
         passive: whyPassive(input, facts, server),
+        isOutdated: !isReader(input.config, facts),
         streams: server.replication?.io === 'running',
         lagSeconds: server.replication?.lagSeconds,
         freeBytes: lastKnown(observed.datadir)?.value.freeBytes,
