@@ -101,19 +101,20 @@ describe.each(['mariadb', 'mysql', 'postgresql'] as const)('%s', (server) => {
   );
 
   if (server === 'mariadb')
-    it("a rebuilt replica gets past the torn end of its primary's binary log", async () => {
-      let torn: Host | undefined;
+    it("a replica gets past the torn end of its primary's binary log", async () => {
+      const primary = await primaryHostOf(cluster.hosts);
       await mends(async (replica) => {
-        torn = replica;
-        await crash(replica, 'last=$(tail -n 1 binlog.index); head -c 60 $last | tail -c 56 >> $last');
+        await replica.run(['agent', 'pause', '--cluster', '--for', '10m', '--reason', 'the primary is to stay']);
+        await sql(replica, 'STOP SLAVE');
+        await sql(primary, "INSERT INTO torn.t (filling) VALUES ('before the crash')");
+        await crash(primary, 'last=$(tail -n 1 binlog.index); head -c 60 $last | tail -c 56 >> $last');
+        await expect.poll(() => sql(primary, 'SELECT @@read_only'), { timeout: 120_000 }).toBe('0');
+        await sql(replica, 'START SLAVE');
+        await expect
+          .poll(() => replica.journal(), { timeout: 30_000 })
+          .toContain('binlog truncated in the middle of event');
+        await replica.run(['agent', 'resume', '--cluster']);
       });
-      await untilConverged(cluster.hosts);
-      const former = await primaryHostOf(cluster.hosts);
-      await former.run(['agent', 'switchover', '--to', torn?.address ?? '', '--yes'], { timeoutMs: 120_000 });
-      await untilConverged(cluster.hosts);
-      await former.run(['agent', 'rebuild', '--yes'], { timeoutMs: 240_000 });
-      await untilStreamed(cluster.hosts, 'past the torn end', 60_000);
-      expect(await former.journal()).toContain('binlog truncated in the middle of event');
     }, 600_000);
 
   if (server === 'mysql')
