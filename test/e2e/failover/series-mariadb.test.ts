@@ -72,6 +72,10 @@ describe(`MariaDB with Orchestrator, ${sakila ? 'with' : 'without'} sakila`, { t
 
   it('is upgraded with one switchover, and the old primary follows', async () => {
     const { hosts } = cluster;
+    // The archive begins at the newest backup, which has to be one of the old series.
+    await operate(old, 'backup now --here');
+    await sql(old, 'CREATE DATABASE before_upgrade');
+    await operate(old, 'backup logs');
     expect(await underLoad('upgrade --to 11.8 --yes')).toContain('the way back is open');
     expect(await versionsOf(hosts)).toEqual(hosts.map((host) => (host === old ? '10.11' : '11.8')));
   });
