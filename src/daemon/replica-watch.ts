@@ -10,6 +10,7 @@ import { inSyncLagSeconds } from '../failover/in-sync/fitness.ts';
 import { successorLagSeconds } from '../failover/role/voters.ts';
 import type { Clock } from '../host/clock/port.ts';
 import type { Wakeups } from '../host/clock/wakeups.ts';
+import { repeat } from '../lib/poll.ts';
 import { lastKnown } from '../model/reading.ts';
 import { isFreshStatus } from '../model/report.ts';
 import type { RunningAgent } from './agent.ts';
@@ -56,11 +57,10 @@ const look = async (
 
 export const watchReplicas = async (deps: ReplicaWatchDeps, signal: AbortSignal): Promise<void> => {
   let before: string | undefined;
-  while (!signal.aborted) {
+  await repeat({ everyMs, signal, clock: deps.clock }, async () => {
     const now = await look(deps, signal).catch(() => before);
     if (now !== undefined && before !== undefined && now !== before)
       deps.wakeups.wake("a replica's state has changed");
     before = now;
-    await deps.clock.sleep(everyMs, signal).catch(() => undefined);
-  }
+  });
 };

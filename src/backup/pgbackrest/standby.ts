@@ -1,8 +1,8 @@
 /** A backup on a replica. It reads the data files here, and asks the primary's pgBackRest server for the rest. */
 
-import { setTimeout as sleep } from 'node:timers/promises';
 import { succeeded } from '../../host/processes/failed.ts';
 import { messageOf } from '../../lib/message.ts';
+import { again, poll } from '../../lib/poll.ts';
 import { OperatorError } from '../../model/errors.ts';
 import { backupServerOf, type Repository } from '../../model/repository.ts';
 import { askServer } from './take.ts';
@@ -75,10 +75,11 @@ export const whileFollowing = async <T>(
   const end = new AbortController();
   const watched = { ...work, signal: AbortSignal.any([work.signal, end.signal]) };
   const watch = async (): Promise<void> => {
-    for (let misses = 0; misses < mostMisses; ) {
-      await sleep(pollMs, undefined, { signal: watched.signal });
+    let misses = 0;
+    await poll({ everyMs: pollMs, isDelayed: true, signal: watched.signal }, async () => {
       misses = (await sourceOf(watched))?.host === host ? 0 : misses + 1;
-    }
+      return misses < mostMisses ? again : undefined;
+    });
     const because = `this server stopped replicating from ${host} during the backup`;
     end.abort(new OperatorError('failed', because, 'see agent status, and run this again'));
   };

@@ -1,8 +1,10 @@
 /** Cuts this host off from its peers for `agent drill --live --cut`, and writes to its server meanwhile. */
+
 import { type Cut, cutRules, cutUnit, cutUnitArgv, sshPorts } from '../../failover/drill/cut.ts';
 import type { Acknowledged } from '../../failover/drill/ledger.ts';
 import type { Processes, RunResult } from '../../host/processes/port.ts';
 import { messageOf } from '../../lib/message.ts';
+import { repeat } from '../../lib/poll.ts';
 import { ledgerSqlOf } from '../../model/drill-ledger.ts';
 import { OperatorError } from '../../model/errors.ts';
 import type { Objection } from '../../model/switchover.ts';
@@ -70,7 +72,8 @@ export const stayWith = async (
   signal: AbortSignal,
 ): Promise<readonly Acknowledged[]> => {
   const rows: Acknowledged[] = [];
-  for (let n = firstStaying; !signal.aborted; n += 1) {
+  let n = firstStaying;
+  await repeat({ everyMs: 250, signal, clock }, async () => {
     await sql
       .query({ host: by, port, credential, tls, protocol }, ledgerSqlOf(protocol).write(n), {
         signal,
@@ -80,7 +83,7 @@ export const stayWith = async (
         () => rows.push({ n, by, at: clock.now().wall }),
         () => undefined,
       );
-    await clock.sleep(250, signal).catch(() => undefined);
-  }
+    n += 1;
+  });
   return rows;
 };

@@ -3,6 +3,7 @@
 import type { Acknowledged } from '../../failover/drill/ledger.ts';
 import type { Clock } from '../../host/clock/port.ts';
 import type { Sql, SqlTls } from '../../host/sql/port.ts';
+import { repeat } from '../../lib/poll.ts';
 import { ledgerSqlOf } from '../../model/drill-ledger.ts';
 import type { WireProtocol } from '../../model/replicated.ts';
 import type { Credential, Text } from '../../model/secret.ts';
@@ -37,7 +38,9 @@ export class Ledger {
   /** Never rejects. */
   async run(signal: AbortSignal): Promise<void> {
     const { clock, addresses, protocol } = this.#deps;
-    for (let n = 1; !signal.aborted; n += 1) {
+    let n = 0;
+    await repeat({ everyMs: betweenMs, signal, clock }, async () => {
+      n += 1;
       const by = addresses[this.#index] ?? '';
       try {
         await this.ask(ledgerSqlOf(protocol).write(n));
@@ -46,8 +49,7 @@ export class Ledger {
         this.failed += 1;
         this.#index = (this.#index + 1) % addresses.length;
       }
-      await clock.sleep(betweenMs, signal).catch(() => undefined);
-    }
+    });
   }
 
   /** Asks the server that took the last row. */

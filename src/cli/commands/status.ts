@@ -1,7 +1,7 @@
 /** `agent status [--verbose] [--watch]`: an overview of the cluster, then its problems. */
 
-import { setTimeout as sleep } from 'node:timers/promises';
 import { readVitals } from '../../host/vitals/read.ts';
+import { repeat } from '../../lib/poll.ts';
 import { styled } from '../../lib/style.ts';
 import { type Exit, OperatorError } from '../../model/errors.ts';
 import { overviewExit } from '../../status/overview/health.ts';
@@ -92,12 +92,11 @@ export const command: Command = {
   maxArgs: 1,
   run: async (ctx) => {
     if (!optionFlag(ctx.options, 'watch')) return show(ctx);
-    while (!ctx.signal.aborted) {
-      await redraw(ctx).catch((error: unknown) => {
+    await repeat({ everyMs: watchMs, signal: ctx.signal }, () =>
+      redraw(ctx).catch((error: unknown) => {
         if (!ctx.signal.aborted) throw error;
-      });
-      await sleep(watchMs, undefined, { signal: ctx.signal }).catch(() => undefined);
-    }
+      }),
+    );
     return 'ok';
   },
 };

@@ -1,6 +1,6 @@
 /** What an agent publishes about its server's disk and commits. It is current in every answer, even while a pass hangs. Pure. */
 import { field } from '../../model/fields.ts';
-import { declareReport, type ReportOf } from '../../model/report.ts';
+import { declareReport } from '../../model/report.ts';
 
 export const diskReport = declareReport("A database server's disk and commits, as of the last second", {
   diskPath: field.text('the directory of its data'),
@@ -15,5 +15,3 @@ export const diskReport = declareReport("A database server's disk and commits, a
     'its cluster is older than `disk_failover`, and its configuration makes no choice',
   ),
 });
-
-export type DiskReport = ReportOf<typeof diskReport>;
