@@ -18,6 +18,9 @@ const applier = {
   postgresql: ['SELECT pg_wal_replay_pause()', 'SELECT pg_wal_replay_resume()'],
 } as const;
 
+/** The statements that stop and start it. */
+export const applierOf = (host: Host) => applier[driverOf(host).name];
+
 const signalOrchestrators = (hosts: readonly Host[], name: string) =>
   Promise.all(hosts.map((host) => signal(host, name, 'orchestrator')));
 
@@ -35,7 +38,7 @@ export const standingTroubles: readonly Fault[] = [
   {
     name: 'a lagging replica',
     async begin(_, host) {
-      const [stop, start] = applier[driverOf(host).name];
+      const [stop, start] = applierOf(host);
       await sql(host, stop);
       // A failover may have made it the primary.
       return () => sql(host, start).catch(() => undefined);

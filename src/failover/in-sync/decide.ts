@@ -149,11 +149,16 @@ const decide = (context: Context, before: UnfitSince): InSyncDecision => {
   const isPassive = (one: string): boolean => freshServer(input, one).passive !== undefined;
   const active = without(acknowledging, overdue).filter((one) => !isPassive(one));
   const isShort = new Set([...active, ...fit]).size < acks;
+  // While commits wait, a MySQL replica cannot become a witness.
+  const isReceiving = (one: string): boolean => {
+    const { streams, replicatesFrom } = freshServer(input, one);
+    return isWitness(context, one) || (streams && replicatesFrom === input.self.address);
+  };
   // A replica that lags, is nearly full or runs an older series is better than none.
   const helpers = replicas.filter(
     (one) =>
       isShort &&
-      isWitness(context, one) &&
+      isReceiving(one) &&
       (!isPassive(one) || freshServer(input, one).inSync?.unfit === 'outdated'),
   );
   const returning = set.muted.filter((one) => isMixed || fit.includes(one) || helpers.includes(one));

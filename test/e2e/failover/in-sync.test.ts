@@ -12,6 +12,7 @@ import { attachDataDisks, dataPathOf } from '../../../lab/cluster/data-disks.ts'
 import { untilOutOfSync } from '../../../lab/cluster/in-sync.ts';
 import { sentenceOf, sql, untilAnswered, writableHostsOf } from '../../../lab/cluster/look.ts';
 import { unitOf } from '../../../lab/cluster/server.ts';
+import { applierOf } from '../../../lab/soak/standing-troubles.ts';
 import { patiently, underLoad } from '../../support/postgresql/cluster.ts';
 
 const acknowledgers = {
@@ -50,6 +51,28 @@ describe.each([
       await primary.boot();
     });
   });
+
+  it.each(['in maintenance', 'without an applier'] as const)(
+    'commits through a replica that has left the set %s, once the other is lost',
+    async (how) => {
+      await underLoad(cluster, async (load, [primary, left, other]) => {
+        const [stop, start] = applierOf(left);
+        if (how === 'in maintenance') {
+          await left.run(['agent', 'pause', '--reason', 'maintenance']);
+          await left.run(['systemctl', 'stop', unitOf(left)]);
+        } else await sql(left, stop);
+        await untilOutOfSync([other], left);
+        await other.pullPlug();
+        if (how === 'in maintenance') {
+          await untilAnswered(primary, ['status'], 1, 'ommits wait');
+          await left.run(['agent', 'resume']);
+        }
+        await load.untilAcknowledged(Date.now(), [primary], 90_000);
+        if (how === 'without an applier') await sql(left, start);
+        await other.boot();
+      });
+    },
+  );
 
   it('takes no acknowledgement from a replica that returns unnoticed, until its agent is back', async () => {
     await underLoad(cluster, async (load, [primary, away, other]) => {

@@ -40,7 +40,7 @@ const shouldAcknowledge = (follow: ReplicaContext): boolean => {
 
 /**
  * Turns this replica's acknowledgements on or off. The setting takes effect when the receiver connects. It is restarted only
- * beside a running applier, which keeps the relay log, or to leave the in-sync set.
+ * beside a running applier, which keeps the relay log, or to leave or join the in-sync set.
  */
 export const acknowledgeWants = (follow: ReplicaContext): readonly Want[] => {
   const { stage, input, dialect, present, decision } = follow;
@@ -48,12 +48,13 @@ export const acknowledgeWants = (follow: ReplicaContext): readonly Want[] => {
   if (semiSync === undefined) return [];
   const on = shouldAcknowledge(follow);
   const streams = replication?.io === 'running' && replication.host === decision.address;
-  const isMute =
-    on && streams && !semiSync.acknowledges && isLossless(follow) && replication.sql === 'running';
+  // A writable primary sends again what a restart without the applier drops.
+  const mayRestart =
+    replication?.sql === 'running' ||
+    (isPrimaryWritable(follow) && (isMuted(input, follow.facts) || (on && isLossless(follow))));
+  const isMute = on && streams && !semiSync.acknowledges && isLossless(follow) && mayRestart;
   if (semiSync.replica === on && !isMute) return [];
-  const isLeaving = isMuted(input, follow.facts) && isPrimaryWritable(follow);
-  const restarts =
-    replication !== undefined && replication.io !== 'stopped' && (replication.sql === 'running' || isLeaving);
+  const restarts = replication !== undefined && replication.io !== 'stopped' && mayRestart;
   const { name } = dialect;
   const statements = restarts
     ? reconnect(name, acknowledge(name, on), replication.sql !== 'running')

@@ -39,11 +39,14 @@ const acknowledge = (follow: Following): boolean => {
   const wanted = input.durability?.report.wanted;
   const votes = votesIn(follow) !== undefined || !world.commitRules.onlyVotersAcknowledge;
   const on = isLossless(follow) || wanted === 'lossless' ? votes && !isMuted(input) : wanted === 'semi-sync';
-  const isMute = on && isHere(follow) && db.connection?.acknowledges === false && db.applies;
+  const isWritable = freshServer(input, follow.decision.writer.instance).readOnly === false;
+  const restartsAlone = isWritable && (isMuted(input) || (on && isLossless(follow)));
+  const isMute =
+    on && isHere(follow) && db.connection?.acknowledges === false && (db.applies || restartsAlone);
   if (db.acknowledges === on && !isMute) return false;
   member.db.acknowledges = on;
-  const isLeaving = isMuted(input) && freshServer(input, follow.decision.writer.instance).readOnly === false;
-  if (input.local.receives === true && !db.applies && isLeaving) {
+
+  if (input.local.receives === true && !db.applies && restartsAlone) {
     stopReceiver(member);
     member.db.commands += 1;
     if (db.dialect === 'mariadb') member.server.received = [];
