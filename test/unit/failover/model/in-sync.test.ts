@@ -7,6 +7,7 @@ import {
   comingsAndGoings,
   historiesOf,
   lateReturns,
+  neededReturns,
   one,
   primary,
   twoLosses,
@@ -24,6 +25,7 @@ describe('a cluster with the in-sync set', { timeout: 120_000 * times }, () => {
   it.each<[string, Histories]>([
     ['a replica of three that is back too late to be a witness, and the primary', lateReturns()],
     ['the same without Orchestrator', lateReturns({ elects: 'first' })],
+    ['both replicas of three, of which the first returns', neededReturns()],
     [
       'a replica of five MariaDB hosts, and any host ten seconds later',
       twoLosses({ dialect: 'mariadb' }, fc.constant(10_000), fc.integer({ min: 1, max: 4 })),

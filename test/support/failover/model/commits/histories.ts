@@ -222,6 +222,16 @@ export const twoLosses = (setting: Partial<Setting>, apart: fc.Arbitrary<number>
   );
 };
 
+/** A replica has left the in-sync set, and is back without its relay log when commits already wait for want of the other. */
+export const neededReturns = () =>
+  historiesOf(
+    {},
+    at('host is cut off', 2, between(12_000, 20_000)),
+    at('host loses power', 1, between(1_000, 8_000)),
+    at('host reboots', 2),
+    at('links are back', 1),
+  );
+
 /** A replica is away for a while, and returns without its relay log just as the primary is lost. */
 export const lateReturns = (setting: Partial<Setting> = {}) =>
   historiesOf(
