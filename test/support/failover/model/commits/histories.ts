@@ -227,9 +227,9 @@ export const neededReturns = () =>
   historiesOf(
     {},
     at('host is cut off', 2, between(12_000, 20_000)),
-    at('host loses power', 1, between(1_000, 8_000)),
-    at('host reboots', 2),
+    at('mysqld dies', 2),
     at('links are back', 1),
+    at('host loses power', 1, fc.constant(1_000)),
   );
 
 /** A replica is away for a while, and returns without its relay log just as the primary is lost. */
