@@ -91,7 +91,11 @@ const askPrimary = (
   if (primary === undefined || primary === member || !world.reaches(member, primary)) return undefined;
   if (primary.db.locked.includes(member.index)) return undefined;
   const isAcknowledged = world.members.some(
-    (one) => one.server.master === primary.index && one.db.connection?.acknowledges && world.reaches(one, primary),
+    (one) =>
+      one.powered &&
+      one.server.master === primary.index &&
+      one.db.connection?.acknowledges &&
+      world.reaches(one, primary),
   );
   if (primary.db.waiting.length > 0 && !isAcknowledged) return undefined;
   return [...primary.server.executed].filter((row) => !isMadeBy(member, row)).join(',');
