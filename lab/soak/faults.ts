@@ -234,6 +234,8 @@ export const playFaults = async (args: readonly string[]): Promise<boolean> => {
     name: `soak-faults-${process.pid}`,
     yaml: withBackups(yamlOf(options)).replace('expected: 3', `expected: ${options.hosts}`),
     size: Number(options.hosts),
+    // A restored server runs beside the live one.
+    memoryMb: 2048,
     server: options.server,
   });
   const [chance, rounds] = [chanceOf(seed), [] as Round[]];

@@ -61,7 +61,7 @@ const numbersAt = async (host: Host, moment: number): Promise<ReadonlySet<number
   const script =
     driverOf(host).name === 'postgresql'
       ? `${start} >&2; runuser -u postgres -- psql -XAt -h ${into} -c '${query}'; ${stop} >&2`
-      : `exec 3>&1 >&2; ${start} until mysqladmin ${socket} ping; do sleep 1; done; mysql ${socket} -Ne '${query}' >&3; kill $!; wait`;
+      : `exec 3>&1 >&2; ${start} until mysqladmin ${socket} ping; do kill -0 $!; sleep 1; done; mysql ${socket} -Ne '${query}' >&3; kill $!; wait`;
   const text = await host.run(['sh', '-ec', `${script}; rm -r ${into}`], { timeoutMs: 300_000, cwd: '/' });
   return new Set(text.match(/\d+/g)?.map(Number));
 };
