@@ -104,7 +104,15 @@ describe.each(['mariadb', 'mysql', 'postgresql'] as const)('%s', (server) => {
     it("a replica gets past the torn end of its primary's binary log", async () => {
       const primary = await primaryHostOf(cluster.hosts);
       await mends(async (replica) => {
-        await replica.run(['agent', 'pause', '--cluster', '--for', '10m', '--reason', 'the primary is to stay']);
+        await replica.run([
+          'agent',
+          'pause',
+          '--cluster',
+          '--for',
+          '10m',
+          '--reason',
+          'the primary is to stay',
+        ]);
         await sql(replica, 'STOP SLAVE');
         await sql(primary, "INSERT INTO torn.t (filling) VALUES ('before the crash')");
         await crash(primary, 'last=$(tail -n 1 binlog.index); head -c 60 $last | tail -c 56 >> $last');
