@@ -34,6 +34,14 @@ export interface LastReport {
 
 export type LastReports = { readonly [instance: string]: LastReport };
 
+/** What this agent knows of successors' first writes (the announcement rule in docs/internals/protocol.md). */
+export interface Announcement {
+  /** The highest epoch whose announcement it has made, or may have heard. It never falls. */
+  readonly heard: number;
+  /** On a holder that waits for its replicas: when it announces all the same, ms since boot. */
+  readonly due?: number;
+}
+
 /** This agent's part in the election. */
 export interface Election {
   readonly elects: Elects;
@@ -48,6 +56,7 @@ export interface Election {
   readonly outage?: Outage;
   /** Absent while a primary takes writes. */
   readonly lastReports?: LastReports;
+  readonly announcement?: Announcement;
 }
 
 /** What an agent that takes part in elections publishes. */
@@ -56,6 +65,8 @@ export interface Ballot {
   readonly lost?: number;
   /** It has seen no writable primary since it started. */
   readonly noPrimarySeen?: true;
+  /** The highest epoch whose announcement it has made, or may have heard. Absent: an older agent. */
+  readonly announced?: number;
 }
 
 /** An operator's order that the agents move the primary. It is valid while its agent publishes it. */

@@ -51,6 +51,8 @@ export interface ClaimEntry {
   readonly unproved?: 'given-up' | 'takeover';
   /** The agents chose the holder, so it needs no evidence from the arbiter. `reopening`: it also held the previous epoch. */
   readonly elected?: 'failover' | 'switchover' | 'reopening';
+  /** The holder takes no write before a majority has heard it announce that. */
+  readonly announces?: true;
   /** When the claimant last had a sign of the primary that the agents replaced. It is only shown. */
   readonly lostAt?: string;
   /** The release of the holder's server. Absent in a cluster that was never upgraded. */
@@ -85,6 +87,8 @@ export interface ActivationEntry {
   readonly previousClosed: 'none' | 'ack' | 'gone' | 'lease';
   /** Absent for a cluster's first primary, and in entries of releases up to 0.2.0. */
   readonly handover?: Handover;
+  /** If the claim `announces`: what its holder had before its first write. */
+  readonly position?: string;
   readonly at: string;
 }
 

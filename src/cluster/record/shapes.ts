@@ -74,6 +74,7 @@ export const isClaimEntry = entryGuard<ClaimEntry>({
   lossless: z.optional(z.object({ acks: count })),
   unproved: z.optional(line),
   elected: z.optional(line),
+  announces: z.optional(z.literal(true)),
   lostAt: z.optional(line),
   version: z.optional(line),
   baseGtid: position,
@@ -92,6 +93,7 @@ export const isActivationEntry = entryGuard<ActivationEntry>({
       cancellable: z.optional(z.boolean()),
     }),
   ),
+  position: z.optional(position),
   at: line,
 });
 export const isReturned = entryGuard<ReturnedEntry>({

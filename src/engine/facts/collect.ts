@@ -93,6 +93,7 @@ const withElection = (memory: Memory, facts: Facts, askedAt: number): Facts => {
     peers,
     peersAsked,
     roles,
+    acknowledged: facts.state.acknowledged,
     arbiter,
     askedAt,
   });

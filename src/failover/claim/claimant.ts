@@ -6,6 +6,7 @@
 import { encode } from '../../cluster/record/entries.ts';
 import type { ClaimEntry, RoleRecord, VotersEntry } from '../../model/roles.ts';
 import { holderTerms } from '../lease/terms.ts';
+import { mustAnnounce } from '../lossless/announcement.ts';
 import { nextTerms, untilWaiting } from '../lossless/terms.ts';
 import { isRunning, unsettled } from '../role/evidence.ts';
 import { type RoleDecision, type RoleInput, wait } from '../role/types.ts';
@@ -109,6 +110,8 @@ export const claimOf = (
   const lossless = nextTerms(input, record, entry);
   const isTakenOver = input.local.open && claim.reclaims === undefined;
   const unproved = claim.givesUp ? 'given-up' : isTakenOver ? 'takeover' : undefined;
+  const announces =
+    lossless !== undefined && !input.local.open && !takeover && mustAnnounce(input, entry, top);
   return (
     (input.local.open ? untilWaiting(input, lossless) : undefined) ?? {
       kind: 'create',
@@ -124,6 +127,7 @@ export const claimOf = (
         ...(lossless === undefined ? {} : { lossless }),
         ...(unproved === undefined || input.durability === undefined ? {} : { unproved }),
         ...(elected === undefined ? {} : { elected }),
+        ...(announces && { announces }),
         ...(lostAt === undefined ? {} : { lostAt: new Date(lostAt).toISOString() }),
         ...(input.release === undefined ? {} : { version: input.release }),
         baseGtid: baseOf(input, top, claim, lossless !== undefined),

@@ -2,11 +2,26 @@
  * Brings a read-only successor to where it has every acknowledged commit (the successor rule in docs/internals/protocol.md).
  * Pure.
  */
+import { clusterStatuses, lastActivated } from '../../cluster/record/epochs.ts';
 import type { RoleRecord } from '../../model/roles.ts';
 import { drainOf } from '../lossless/drain.ts';
 import { evidenceOf, untilProved } from '../lossless/handover.ts';
-import type { RoleDecision, RoleInput } from '../role/types.ts';
+import { serverReport } from '../role/server-report.ts';
+import { type RoleDecision, type RoleInput, wait } from '../role/types.ts';
 import { unapplied } from './claimant.ts';
+
+/** A server that has followed a later epoch may have its commits, of which a proof from this reading knows nothing. */
+const untilRead = (input: RoleInput, record: RoleRecord): RoleDecision | undefined => {
+  const read = lastActivated(record)?.epoch ?? 0;
+  const followed = Math.max(
+    ...clusterStatuses(input.peers, input.cluster, input.incarnation).map(
+      (status) => serverReport.anyAge(status, input.service).durability?.received?.epoch ?? 0,
+    ),
+  );
+  return followed > read
+    ? wait(`opened/${followed} is read`, ['the role store'], 'another server has replicated in that epoch')
+    : undefined;
+};
 
 /**
  * The next step, or undefined when nothing is left to do. The server's own relay log comes first, unless it is already
@@ -20,7 +35,7 @@ export const unproved = (
 ): RoleDecision | undefined => {
   const { local } = input;
   if (local.open) return undefined;
-  const step = untilProved(input, evidenceOf(input, record, claimed), whatFor);
+  const step = untilRead(input, record) ?? untilProved(input, evidenceOf(input, record, claimed), whatFor);
   if (step?.kind === 'fetch' && local.receives === true && local.source === step.from.address) return step;
   return drainOf(input, record)?.next ?? unapplied(input, whatFor) ?? step;
 };

@@ -58,10 +58,10 @@ export const isLost = (input: RoleInput, record: RoleRecord, epoch: number): boo
 const isProvable = (
   { gtid }: RoleInput,
   record: RoleRecord,
-  { primary, replicas }: VoterReports,
+  { primary, replicas, unwritten }: VoterReports,
 ): boolean => {
   const opened = lastActivated(record);
-  if (opened?.lossless === undefined || primary?.readOnly === true) return true;
+  if (opened?.lossless === undefined || primary?.readOnly === true || unwritten !== undefined) return true;
   const reportOf = ({ instance }: Voter) => replicas.find(({ voter }) => voter.instance === instance);
   const abstainers = abstainersOf(gtid, replicas, opened.epoch);
   return witnessesOf(record, opened, (voter) => reportOf(voter)?.durability?.witness, abstainers).enough;

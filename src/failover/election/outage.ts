@@ -6,34 +6,18 @@
 import { clusterPause } from '../../cluster/pause.ts';
 import { activationOf, highestClaim, lastActivated } from '../../cluster/record/epochs.ts';
 import { newestVoters } from '../../cluster/voters/listed.ts';
-import type { ArbiterView } from '../../model/arbiter.ts';
 import type { Ballot, Election, Outage, OutageCause } from '../../model/election.ts';
 import type { Facts } from '../../model/facts.ts';
-import type { PeerAnswer } from '../../model/peer.ts';
-import { lastKnown, type Reading } from '../../model/reading.ts';
+import { lastKnown } from '../../model/reading.ts';
 import { staleAfterMs } from '../../model/report.ts';
 import type { ClaimEntry, RoleRecord } from '../../model/roles.ts';
-import type { Instant } from '../../model/time.ts';
 import { diskReport } from '../disk/report.ts';
+import { trackAnnouncement } from '../lossless/announcement.ts';
 import { keepReports } from '../lossless/last-reports.ts';
 import type { ServerReport } from '../role/server-report.ts';
 import { serverReport } from '../role/server-report.ts';
 import { peerOf } from '../role/voters.ts';
-
-export interface ElectionInput {
-  readonly at: Instant;
-  /** This instance. */
-  readonly self: string;
-  /** The service that has a primary, and what it reports here. */
-  readonly service: string;
-  readonly own: object;
-  readonly peers: readonly PeerAnswer[];
-  readonly peersAsked?: number | undefined;
-  readonly roles: Reading<RoleRecord>;
-  readonly arbiter?: Reading<ArbiterView> | undefined;
-  /** When a primary last asked this agent for its lease, or else when the agent started; ms since boot. */
-  readonly askedAt: number;
-}
+import type { ElectionInput } from './input.ts';
 
 /** How long each cause must have lasted before an agent votes, ms. */
 export const patienceMs = {
@@ -184,6 +168,7 @@ export const trackElection = (tracked: Tracked | undefined, snapshot: ElectionIn
     elects,
     hearsPrimary: votes && !seen.isOwn && top.terms?.named === true,
     hasSeenPrimary,
+    announcement: trackAnnouncement(before?.announcement, snapshot, record, top),
     ...(isColdStart ? { isColdStart } : {}),
     ...(forbidden === undefined ? {} : { forbidden }),
     ...(!isServed && { lastReports: keepReports(before?.lastReports ?? {}, snapshot, record, opened) }),
@@ -204,9 +189,10 @@ export const trackElection = (tracked: Tracked | undefined, snapshot: ElectionIn
 };
 
 /** The vote that this agent publishes. */
-export const ballotOf = ({ outage, hasSeenPrimary }: Election): Ballot => ({
+export const ballotOf = ({ outage, hasSeenPrimary, announcement }: Election): Ballot => ({
   ...(outage?.votedAt === undefined ? {} : { lost: outage.epoch }),
   ...(hasSeenPrimary ? {} : { noPrimarySeen: true }),
+  ...(announcement && { announced: announcement.heard }),
 });
 
 /** The cluster has had a primary, and has no writable one now or is ordered to move it. */

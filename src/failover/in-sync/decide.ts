@@ -8,6 +8,7 @@ import { lastKnown } from '../../model/reading.ts';
 import { isUnobserved } from '../../model/report.ts';
 import type { Voter, VotersEntry } from '../../model/roles.ts';
 import { diskReport } from '../disk/report.ts';
+import { isPreparing } from '../lossless/announcement.ts';
 import { unionOf } from '../lossless/testimony.ts';
 import { freshServer, serverReport } from '../role/server-report.ts';
 import type { RoleInput } from '../role/types.ts';
@@ -73,15 +74,14 @@ const isFit = (context: Context, instance: string): boolean => {
 };
 
 /** Undefined for a replica whose agent alone is stopped, where no failover could do without that agent's vote. */
-const patienceFor = ({ input, primary, list, replaced }: Context, instance: string): number | undefined => {
+const patienceFor = ({ input, primary, list }: Context, instance: string): number | undefined => {
   const { status, isRefused, address = '' } = peerOf(input, instance) ?? {};
   const isVoteNeeded = list.members.length - 2 < quorumOf(list.members.length);
   if (isRefused && isVoteNeeded && primary.sendsTo.includes(address)) return undefined;
   const isThere = status
     ? isUnobserved(status, input.service) || freshServer(input, instance).readOnly !== undefined
     : isRefused;
-  if (isThere) return inSyncPatienceMs.unfit;
-  return instance === replaced ? 0 : inSyncPatienceMs.lost;
+  return isThere ? inSyncPatienceMs.unfit : inSyncPatienceMs.lost;
 };
 
 /** A voter's report counts at any age, but only from before it acknowledged a successor, which relies on that report. */
@@ -133,17 +133,20 @@ const advance = (context: Context, muting: readonly string[], returning: readonl
 };
 
 const decide = (context: Context, before: UnfitSince): InSyncDecision => {
-  const { input, set, replicas, acks, list, primary } = context;
+  const { input, set, replicas, acks, list, primary, replaced } = context;
   const now = input.at.mono;
   const unfit = without(replicas, without(set.muted, set.unconfirmed)).filter(
     (one) => !isFit(context, one) && patienceFor(context, one) !== undefined,
   );
-  const unfitSince = Object.fromEntries(unfit.map((one) => [one, before[one] ?? now]));
+  const sinceOf = (one: string): number =>
+    before[one] ?? (one === replaced ? now - inSyncPatienceMs.lost : now);
+  const unfitSince = Object.fromEntries(unfit.map((one) => [one, sinceOf(one)]));
   const dueOf = (one: string): number => (unfitSince[one] ?? now) + (patienceFor(context, one) ?? 0);
   const overdue = unfit.filter((one) => dueOf(one) <= now);
   const [acknowledging, fit] = [without(replicas, set.muted), replicas.filter((one) => isFit(context, one))];
   const isMixed = replicas.some((one) => isOlderAgent(freshServer(input, one)));
-  const mayShrink = input.local.open && !isMixed && without(fit, set.muted).length >= acks;
+  const mayShrink =
+    (input.local.open || isPreparing(input)) && !isMixed && without(fit, set.muted).length >= acks;
   const muting = mayShrink ? without(overdue, set.muted) : [];
 
   const isPassive = (one: string): boolean => freshServer(input, one).passive !== undefined;

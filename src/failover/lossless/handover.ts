@@ -27,6 +27,8 @@ export interface Evidence {
   readonly complete: Extract<Handover, { kind: 'complete' }>['by'] | undefined;
   /** The old primary, if it is read-only and can write no more. */
   readonly primary: VoterReport | undefined;
+  /** All that the old primary has, if that is known and can no longer change. */
+  readonly primaryHas: string | undefined;
   /** The old primary is read-only, and its agent is about to report that it stays read-only. */
   readonly isClosing: boolean;
   readonly replicas: readonly VoterReport[];
@@ -93,7 +95,8 @@ export const evidenceOf = (input: RoleInput, record: RoleRecord, claimed?: numbe
     (v) => final.find((r) => r.voter.instance === v.instance)?.durability?.witness,
     [...out, ...abstainers.filter(knowsClaim)],
   );
-  const hasPrimarys = primary?.executed !== undefined && gtid.contains(has, primary.executed);
+  const primaryHas = primary?.executed ?? reports.unwritten;
+  const hasPrimarys = primaryHas !== undefined && gtid.contains(has, primaryHas);
   const byReplicas = witnesses.enough && isSetFinal && missing === '' ? 'replicas' : undefined;
   const doubted = opened.lossless === undefined ? [] : witnesses.doubted;
   return {
@@ -101,6 +104,7 @@ export const evidenceOf = (input: RoleInput, record: RoleRecord, claimed?: numbe
     relayed: isRelayed(opened, reports) || isElecting(input, record),
     complete: sameHolder(opened.holder, self) || hasPrimarys ? 'primary' : byReplicas,
     primary,
+    primaryHas,
     isClosing: primary === undefined && reports.primary?.readOnly === true,
     replicas,
     receiving: replicas.filter((r) => {
@@ -161,7 +165,7 @@ export const untilProved = (
       [evidence.opened.holder.instance],
       whatFor,
     );
-  const needed = absent.length > 0 ? (primary?.executed ?? missing) : missing;
+  const needed = absent.length > 0 ? (evidence.primaryHas ?? missing) : missing;
   if (evidence.dropped.length > 0) return unprovable(evidence, whatFor);
   if (needed === '') return absent.length > 0 ? unprovable(evidence, whatFor) : undefined;
   const donor = [...(primary === undefined ? [] : [primary]), ...replicas].find(

@@ -5,10 +5,11 @@
 import { highestClaim, sameHolder } from '../../cluster/record/epochs.ts';
 import type { LastReport, LastReports } from '../../model/election.ts';
 import type { ClaimEntry, RoleRecord } from '../../model/roles.ts';
-import type { ElectionInput } from '../election/outage.ts';
+import type { ElectionInput } from '../election/input.ts';
 import { fenceEnd, termsOf } from '../lease/terms.ts';
 import { freshServer } from '../role/server-report.ts';
 import type { RoleInput } from '../role/types.ts';
+import { isUnannounced } from './announcement.ts';
 
 /** Updates them from one pass without a writable primary. `opened`: the newest activated epoch. */
 export const keepReports = (
@@ -37,13 +38,13 @@ export const keepReports = (
 };
 
 /** Whether another server may have taken writes since. SSM may not show its `opened` entry yet. */
-const mayHaveSuccessor = (
-  { roleStore, self }: RoleInput,
-  record: RoleRecord,
-  opened: ClaimEntry,
-): boolean => {
-  const own = record.writers.filter(({ epoch, holder }) => epoch > opened.epoch && sameHolder(holder, self));
-  return roleStore === 'ssm' && opened.epoch + own.length !== highestClaim(record)?.epoch;
+export const mayHaveSuccessor = (input: RoleInput, record: RoleRecord, opened: ClaimEntry): boolean => {
+  const idle = record.writers.filter(
+    (claim) =>
+      claim.epoch > opened.epoch &&
+      (sameHolder(claim.holder, input.self) || isUnannounced(input, record, claim)),
+  );
+  return input.roleStore === 'ssm' && opened.epoch + idle.length !== highestClaim(record)?.epoch;
 };
 
 /**

@@ -3,13 +3,15 @@
  * Pure.
  */
 
+import { activationOf } from '../../cluster/record/epochs.ts';
 import { newestVoters } from '../../cluster/voters/listed.ts';
 import type { ClaimEntry, RoleRecord, Voter } from '../../model/roles.ts';
 import type { SetKeeper } from '../in-sync/set.ts';
 import { outsideSet } from '../in-sync/set.ts';
 import { freshServer } from '../role/server-report.ts';
 import type { Gtids, RoleInput } from '../role/types.ts';
-import { lastReportOf } from './last-reports.ts';
+import { isUnannounced } from './announcement.ts';
+import { lastReportOf, mayHaveSuccessor } from './last-reports.ts';
 import type { DurabilityReport } from './report.ts';
 import { unionOf } from './testimony.ts';
 
@@ -41,6 +43,8 @@ export interface VoterReports {
   readonly replicas: readonly VoterReport[];
   /** The voters that report their in-sync set. */
   readonly keepers: readonly Voter[];
+  /** All that the primary has, if it has taken no write and a replica has that too. */
+  readonly unwritten?: string;
 }
 
 /** The reports of the epoch's primary and of its replicas. `own`: this host's report. */
@@ -111,7 +115,15 @@ export const voterReportsIn = (input: RoleInput, record: RoleRecord, opened: Cla
     const received = { epoch: opened.epoch, gtids: last.gtids, final: true };
     return { ...replica, isLost: true, durability: { ...lost, witness: last.witness, received } };
   };
-  return { ...reports, replicas: reports.replicas.map(orLast) };
+  const { position } = activationOf(record, opened.epoch) ?? {};
+  const isUnwritten =
+    position !== undefined &&
+    isUnannounced(input, record, opened) &&
+    !mayHaveSuccessor(input, record, opened) &&
+    reports.replicas.some(
+      ({ executed }) => executed !== undefined && input.gtid.contains(executed, position),
+    );
+  return { ...reports, replicas: reports.replicas.map(orLast), ...(isUnwritten && { unwritten: position }) };
 };
 
 /** Outside the in-sync set, a replica counts only once it has applied everything: what it has beyond the successor would be errant. */

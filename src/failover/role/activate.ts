@@ -14,6 +14,7 @@ import { overrule, untilRecoveryRests } from '../election/decide.ts';
 import { orderOf } from '../election/move.ts';
 import { type FenceWait, fenceWaitOf, isPromotedByArbiter } from '../lease/fence-wait.ts';
 import { leaseEnd } from '../lease/terms.ts';
+import { untilAnnounced } from '../lossless/announcement.ts';
 import { decideChange } from '../lossless/change.ts';
 import { evidenceOf, handoverOf } from '../lossless/handover.ts';
 import { arbiterObjects, freshMs } from './arbiter-objections.ts';
@@ -83,9 +84,10 @@ export const decideActivation = (
   const at = new Date(input.at.wall).toISOString();
   const evidence = input.durability && evidenceOf(input, record, epoch);
   const handover = evidence === undefined ? {} : { handover: handoverOf(input, evidence, top) };
+  const position = top.announces ? { position: input.local.executed } : {};
   return {
     kind: 'create',
-    entry: encode.opened({ v: 1, epoch, previousClosed, ...handover, at }),
+    entry: encode.opened({ v: 1, epoch, previousClosed, ...handover, ...position, at }),
     because: `epoch ${epoch} is the highest, and the previous primaries are fenced (${previousClosed})`,
   };
 };
@@ -163,7 +165,7 @@ export const decidePrimary = (
   if (order !== undefined) return wait('the next epoch is claimed', [order.to], ordered);
   const why = phase === 'open' ? staysReadOnly(input, record, entry, top) : undefined;
   if (why !== undefined) return heldReadOnly(epoch, why);
-  const pending = unapplied(input, `this server holds epoch ${epoch}`);
+  const pending = unapplied(input, `this server holds epoch ${epoch}`) ?? untilAnnounced(input, entry, top);
   if (pending !== undefined) return pending;
   const until = provedUntil(input, entry, epoch);
   if (typeof until !== 'number') return until;

@@ -89,6 +89,8 @@ export interface OwnDurability {
   readonly released: readonly number[];
   /** This kind of server reports success for a waiting commit that a client kills or cancels. */
   readonly cancellable?: boolean;
+  /** Replicas can become witnesses of this server's epoch while it is still read-only. */
+  readonly servesReplicasEarly?: true;
 }
 
 export interface RoleInput {

@@ -100,7 +100,7 @@ const fields: { readonly [K in Exclude<keyof PeerStatus, keyof typeof shown>]-?:
   holder: (v) => v === undefined || (isFields(v) && isText(v.instance) && isText(v.server)),
   paused: (v) => v === undefined || v === true,
   failedSwitchover: (v) => v === undefined || isCount(v),
-  ballot: isAbsentOr((v) => isFields(v) && isAbsentOr(isCount)(v.lost)),
+  ballot: isAbsentOr((v) => isFields(v) && [v.lost, v.announced].every(isAbsentOr(isCount))),
   notice: isAbsentOr(
     (v) => isFields(v) && isText(v.kind) && isAbsentOr(isText)(v.action) && Number.isSafeInteger(v.time),
   ),

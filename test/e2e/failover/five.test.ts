@@ -1,10 +1,11 @@
 /** Five hosts: one acknowledgement is enough for MariaDB, so all replicas that are in sync have to tell what they received. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { describeSeen, faultsOf, startLoad } from '../../../lab/client/load.ts';
+import type { Host } from '../../../lab/bed/index.ts';
+import { describeSeen, faultsOf, type Load, startLoad } from '../../../lab/client/load.ts';
 import { agentYamlFor, type Cluster } from '../../../lab/cluster/cluster.ts';
 import { untilOutOfSync } from '../../../lab/cluster/in-sync.ts';
-import { untilConverged } from '../../../lab/cluster/look.ts';
+import { until, untilConverged } from '../../../lab/cluster/look.ts';
 import { topEpoch } from '../../../lab/cluster/record.ts';
 import { settledCluster } from '../../../lab/cluster/standing.ts';
 import { isLossless } from '../../support/failover/durability.ts';
@@ -51,6 +52,40 @@ it('loses the primary and ten seconds later a replica, and goes on without both'
   console.log(describeSeen('a second loss in a failover', seen));
   expect(faultsOf(seen)).toEqual([]);
 }, 600_000);
+
+/** Undefined while the record has no other holder than this one. */
+const successorOf = async (holder: string): Promise<Host | undefined> => {
+  const top = await topEpoch(cluster.aws);
+  const address = cluster.group.instances.find(({ id }) => id === top.holder)?.address;
+  return top.holder === holder ? undefined : cluster.hosts.find((host) => host.address === address);
+};
+
+it.each<[string, (load: Load, successor: Host) => Promise<unknown>]>([
+  ['a second after its claim', () => sleep(1_000)],
+  ['right after its first commit', (load, successor) => load.untilAcknowledged(0, [successor])],
+])(
+  'loses the primary, and its successor %s, and goes on without both',
+  async (when, untilThen) => {
+    await untilConverged(cluster.hosts);
+    const load = await startLoad(cluster, { idle: false });
+    const { holder } = await topEpoch(cluster.aws);
+    await load.writer.pullPlug();
+    const isClaimed = async (): Promise<boolean> => (await successorOf(holder)) !== undefined;
+    await until('another host has claimed', isClaimed, async () => (await topEpoch(cluster.aws)).reason);
+    const successor = await successorOf(holder);
+    if (successor === undefined) throw new Error('there is no successor');
+    await untilThen(load, successor);
+    await successor.pullPlug();
+    const left = cluster.hosts.filter((host) => host !== load.writer && host !== successor);
+    await load.untilAcknowledged(Date.now(), left, 120_000);
+    await Promise.all([load.writer.boot(), successor.boot()]);
+    await untilConverged(cluster.hosts, 180_000);
+    const seen = await load.stop(cluster.hosts);
+    console.log(describeSeen(`a successor lost ${when}`, seen));
+    expect(faultsOf(seen)).toEqual([]);
+  },
+  600_000,
+);
 
 it('loses a replica and then the primary, and goes on without both', async () => {
   const load = await startLoad(cluster, { idle: false });

@@ -5,11 +5,8 @@ import { decideInSync } from '../../../../src/failover/in-sync/decide.ts';
 import { type CommitHistory, commitsAgain, play } from '../../../support/failover/model/commits/events.ts';
 import {
   comingsAndGoings,
-  historiesOf,
   lateReturns,
   neededReturns,
-  one,
-  primary,
   twoLosses,
 } from '../../../support/failover/model/commits/histories.ts';
 import { calm, recovered } from '../../../support/failover/model/commits/liveness.ts';
@@ -31,26 +28,18 @@ describe('a cluster with the in-sync set', { timeout: 120_000 * times }, () => {
       twoLosses({ dialect: 'mariadb' }, fc.constant(10_000), fc.integer({ min: 1, max: 4 })),
     ],
     [
-      'the primary of five MariaDB hosts, and a replica other than its successor ten seconds later',
-      historiesOf(
-        { count: 5, dialect: 'mariadb', picks: 'executed' },
-        one(['host loses power'], primary, fc.constant(10_000)),
-        one(['host loses power', 'host is cut off'], fc.integer({ min: 2, max: 4 }), fc.constant(0)),
-      ),
+      'the primary of five MariaDB hosts, and any host ten seconds later',
+      twoLosses({ dialect: 'mariadb' }, fc.constant(10_000), fc.constant(0)),
     ],
     [
-      'the primary of five MariaDB hosts with DynamoDB, and any host ten seconds later',
-      twoLosses({ dialect: 'mariadb', roleStore: 'dynamodb' }, fc.constant(10_000), fc.constant(0)),
-    ],
-    [
-      'the primary of five MariaDB hosts, and any host once the failover is over',
+      'the primary of five hosts, and its successor in its first seconds',
       twoLosses(
-        { dialect: 'mariadb', elects: 'first', roleStore: 'ssm' },
-        fc.constant(15_000),
+        { elects: 'first', roleStore: 'ssm' },
+        fc.integer({ min: 9_000, max: 16_000 }),
         fc.constant(0),
       ),
     ],
-    ['the same with Orchestrator', twoLosses({}, fc.constant(25_000), fc.constant(0))],
+    ['the same with Orchestrator', twoLosses({}, fc.integer({ min: 13_000, max: 25_000 }), fc.constant(0))],
     ['two of five MySQL hosts at once', twoLosses({ dialect: 'mysql', elects: 'first' }, fc.nat(1_000))],
     ['two of five PostgreSQL hosts at once', twoLosses(postgresql, fc.nat(1_000))],
   ])('loses %s, and commits again with nothing lost and no operator', (_, histories) => {

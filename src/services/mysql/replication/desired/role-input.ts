@@ -87,6 +87,7 @@ const durabilityOf = (input: Input, facts: Facts, seen: Seen, incarnation: strin
     ...(origin === undefined ? {} : { origin }),
     released: closed?.incarnation === incarnation ? closed.epochs : [],
     cancellable: seen.dialect.name === 'mariadb',
+    servesReplicasEarly: true,
     // Orchestrator's takeover leaves the old primary one replica. A commit that waited for two would keep it from becoming read-only.
     ...(seen.dialect.name === 'mysql' && input.options.failover === 'agents' && { mostAcks: 2 }),
   };

@@ -122,7 +122,7 @@ export const passOf = (world: CommitWorld, member: Member): Pass => {
       report: reportOf(world, member, record),
       released: member.disk.closed,
       ...(!db.isOlder && { inSync: db.notes.inSync ? { set: db.notes.inSync } : {} }),
-      ...(!db.isOlder && { mostAcks: world.mostAcks }),
+      ...(!db.isOlder && { mostAcks: world.mostAcks, servesReplicasEarly: true }),
     },
   };
   const [marks, primaryHas] = [world.commitRules.marks(member), askPrimary(world, member, record)];

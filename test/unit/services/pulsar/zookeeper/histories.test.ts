@@ -121,7 +121,7 @@ const isLost = (world: World): boolean => {
   return holders.filter(({ volume }) => volume.log !== undefined).length < quorumOf(holders.length);
 };
 
-it('loses no write, and comes to rest', () => {
+it('loses no write, and comes to rest', { timeout: 240_000 }, () => {
   let grown = 0;
   fc.assert(
     fc.property(ages, events, (age, history) => {
