@@ -19,5 +19,14 @@ export const startAgent = 'agent config validate && systemctl start --no-block h
 /** For what ends without a person. */
 export const noAction = 'agent status --watch # no action is needed';
 
+/** A cycle starts what is stopped, and puts a server in its role. */
+export const runCycle = 'agent once # its agent does the same in the next cycle';
+
+export const growDisk =
+  'free space there, or grow the volume: aws ec2 modify-volume --volume-id VOLUME --size GIB';
+
+export const endLag =
+  'agent status --watch # if the lag grows, end long queries there, or use a larger instance';
+
 /** Unlike `systemctl reload`, it leaves a unit that still starts as it is, so units ordered after it go on waiting. */
 export const reloadAgent = 'systemctl kill --kill-who=main --signal=HUP hostkeel';

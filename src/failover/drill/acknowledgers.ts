@@ -6,6 +6,7 @@
 import { activationOf } from '../../cluster/record/epochs.ts';
 import { newestVoters } from '../../cluster/voters/listed.ts';
 import type { PeerStatus } from '../../model/peer.ts';
+import { endLag, growDisk, noAction, runCycle } from '../../model/remedies.ts';
 import { staleAfterMs } from '../../model/report.ts';
 import type { ClaimEntry, RoleRecord, Voter } from '../../model/roles.ts';
 import { diskReport } from '../disk/report.ts';
@@ -32,6 +33,8 @@ export interface Acknowledger {
   readonly acknowledges: boolean | undefined;
   /** Why it does not acknowledge, or else why it is no witness if it is none. */
   readonly because: string;
+  /** What ends that, on its host. */
+  readonly remedy: string;
   /** It needs only seconds to acknowledge, and to become a witness. */
   readonly soon: boolean;
 }
@@ -66,11 +69,27 @@ export const lacksData = (reported: ReturnType<typeof publishedOf>): boolean =>
 /** It runs an older series, and acknowledges within seconds if no other replica does. */
 const mayStandIn = ({ inSync }: ReturnType<typeof publishedOf>): boolean => inSync?.unfit === 'outdated';
 
+const remedyOf = (reports: Reports, voter: Voter): string => {
+  const [status, reported] = [statusOf(reports, voter), publishedOf(reports, voter.instance)];
+  const halted = status?.serving?.halted ?? reported.halted;
+  const lag = status?.serving?.lagSeconds ?? reported.lagSeconds;
+  if (status === undefined) return 'systemctl restart --no-block hostkeel';
+  if (status.paused === true) return 'agent resume';
+  if (reported.inSync?.unfit === 'full') return growDisk;
+  if (lacksData(reported)) return noAction;
+  if (reported.passive !== undefined) return 'agent upgrade --finish # or --rollback';
+  if (halted === 'broken') return 'agent rebuild --yes';
+  if (halted === 'stopped')
+    return `agent sql -e '${reported.dialect === 'postgresql' ? 'SELECT pg_catalog.pg_wal_replay_resume()' : 'START REPLICA'}'`;
+  return (lag ?? 0) > successorLagSeconds ? endLag : runCycle;
+};
+
 const acknowledgerOf = (reports: Reports, voter: Voter): Acknowledger => {
   const say = (acknowledges: boolean | undefined, because: string, soon = false): Acknowledger => ({
     voter,
     acknowledges,
     because,
+    remedy: remedyOf(reports, voter),
     soon,
   });
   const [status, report] = [statusOf(reports, voter), reportOf(reports, voter)];

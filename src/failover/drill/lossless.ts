@@ -3,6 +3,7 @@
 import { nameOfVoter } from '../../cluster/members/digest.ts';
 import type { Block } from '../../model/drill.ts';
 import { lastKnown } from '../../model/reading.ts';
+import { noAction } from '../../model/remedies.ts';
 import type { Voter } from '../../model/roles.ts';
 import { serverReport } from '../role/server-report.ts';
 import { publishedOf, type SwitchoverSnapshot } from '../switchover/snapshot.ts';
@@ -25,7 +26,8 @@ const instancesOf = (replicas: readonly Acknowledger[]): readonly string[] =>
 const namesOf = (replicas: readonly Acknowledger[]): string =>
   replicas.map(({ voter }) => nameOfVoter(voter)).join(', ');
 
-const explainOn = ([first]: readonly Acknowledger[]): string => `on ${first?.voter.instance}: agent explain`;
+const remedyOf = ([first]: readonly Acknowledger[]): string =>
+  first === undefined ? noAction : `on ${first.voter.instance}: ${first.remedy}`;
 
 /** Each replica with its reason. */
 export const reasonsOf = (replicas: readonly Acknowledger[]): string =>
@@ -49,7 +51,7 @@ const unapplied = (reports: Reports): Pick<Unproved, 'doubt'> => {
   );
   if (broken.length < (top.lossless?.acks ?? 1)) return {};
   const because = `${namesOf(broken)} cannot apply the commits that it acknowledges, and no replica is promoted without them`;
-  return { doubt: { because, remedy: explainOn(broken), part: 'servers', instances: instancesOf(broken) } };
+  return { doubt: { because, remedy: remedyOf(broken), part: 'servers', instances: instancesOf(broken) } };
 };
 
 /** Finds that a successor would be left with too few replicas that could acknowledge its commits. */
@@ -60,7 +62,7 @@ const wouldStall = (reports: Reports): readonly Block[] => {
   const idle = unableReplicas(reports);
   if (idle.length === 0 || replicas.length - idle.length > (reports.top.lossless?.acks ?? 1)) return [];
   const because = `a successor's commits would wait, because too few replicas would acknowledge them (${reasonsOf(idle)})`;
-  const remedy = idle.every(isPassive) ? 'agent upgrade --finish # or --rollback' : explainOn(idle);
+  const remedy = remedyOf(idle.toSorted((a, b) => Number(isPassive(a)) - Number(isPassive(b))));
   return [
     {
       because,
@@ -78,7 +80,7 @@ export const withoutWitnesses = (snapshot: SwitchoverSnapshot): Unproved => {
   if (reports === undefined) return { blocks: [] };
   const { missing, enough } = countWitnesses(reports);
   if (enough === true) return { blocks: wouldStall(reports), ...unapplied(reports) };
-  const [names, explain] = [namesOf(missing), explainOn(missing)];
+  const names = namesOf(missing);
   const about = { part: 'servers', instances: instancesOf(missing), witnesses: true } as const;
   if (enough === undefined) {
     const because = `${names} ${missing.length === 1 ? 'is not a witness' : 'are not witnesses'} of all acknowledged commits yet`;
@@ -88,8 +90,7 @@ export const withoutWitnesses = (snapshot: SwitchoverSnapshot): Unproved => {
     };
   }
   const because = `no replica would be promoted, because none could be proved to have all acknowledged commits (${reasonsOf(missing)})`;
-  const remedy = `${explain} # a replica is a witness once it acknowledges and has caught up`;
-  return { blocks: [{ because, remedy, ...about }] };
+  return { blocks: [{ because, remedy: remedyOf(missing), ...about }] };
 };
 
 /** Whether commits would wait after the loss of a replica. */
@@ -103,7 +104,7 @@ export const withoutAcknowledgers = (snapshot: SwitchoverSnapshot, lost: Voter):
   return [
     {
       because: `commits would wait: too few replicas would be left that acknowledge them${why}`,
-      remedy: 'agent status',
+      remedy: idle.length === 0 ? 'add hosts to the group' : remedyOf(idle),
       part: 'servers',
       instances: instancesOf(idle),
     },

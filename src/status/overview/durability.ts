@@ -5,10 +5,10 @@ import { isNewCluster } from '../../failover/lossless/origin.ts';
 import type { DurabilityReport } from '../../failover/lossless/report.ts';
 import type { DrillSettings } from '../../model/drill.ts';
 import type { OverviewDurability } from '../../model/overview.ts';
+import { runCycle } from '../../model/remedies.ts';
 import { type Cause, type Finding, on } from './causes.ts';
 import { awaitsSemiSync, type DurabilityInput, reportOf } from './durability-remarks.ts';
 import { onHost, problemOf } from './input.ts';
-import { runCycle } from './remedies.ts';
 import { publishedByHost } from './server-problems.ts';
 import { failsCheck } from './servers.ts';
 
@@ -60,7 +60,8 @@ const waitingOf = (input: DurabilityInput, acknowledgers: Acknowledgers, acks: n
   if (enough === true && !isStalled) return { waits: false, problems: [] };
   if (enough === true) {
     const waiting = 'a commit has had no acknowledgement for some seconds, although replicas are connected';
-    const remedy = `${onHost(`agent check ${service}`, host)} # if it lasts, look at the replicas' network and disks`;
+    const remedy =
+      "agent status --watch # if it lasts, repair the replicas' network, or give them faster disks";
     return { waits: true, waiting, problems: [problemOf(host, 'fail', waiting, remedy)] };
   }
   const idle = idleOf(acknowledgers);
@@ -80,7 +81,9 @@ const waitingOf = (input: DurabilityInput, acknowledgers: Acknowledgers, acks: n
   const problem: Finding = {
     severity: waits ? 'fail' : soon ? 'unknown' : 'degraded',
     because: `commits ${waits ? 'wait' : 'may wait'}: ${waiting}`,
-    remedy: soon ? 'agent status --watch # it takes seconds' : onHost('agent explain', first?.host ?? host),
+    remedy: soon
+      ? 'agent status --watch # it takes seconds'
+      : onHost(idle[0]?.remedy ?? runCycle, first?.host ?? host),
     after: afterReplicas(acknowledgers),
     ...(awaitsUpgrade && {
       remedy:

@@ -3,12 +3,12 @@
 import { serverReport } from '../../failover/role/server-report.ts';
 import type { OverviewMember, Problem } from '../../model/overview.ts';
 import type { FailingCheck, HealthSummary, PeerStatus, Reasons } from '../../model/peer.ts';
-import { docPage, noAction } from '../../model/remedies.ts';
+import { docPage, noAction, runCycle } from '../../model/remedies.ts';
 import { staleAfterMs } from '../../model/report.ts';
 import { type Finding, on, type ProblemKind } from './causes.ts';
 import { lacksCopyTool } from './copy-tool.ts';
 import { type Host, type OwnDetails, onHost, problemOf, reasonsAt } from './input.ts';
-import { goesOn, remedyOfCheck, runCycle } from './remedies.ts';
+import { goesOn, remedyOfCheck } from './remedies.ts';
 import { awaitedBy } from './waits.ts';
 
 /** A problem, and the few words for the host's row. */

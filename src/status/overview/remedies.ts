@@ -1,9 +1,6 @@
 /** Finds the remedy of a failing check: its own if it has one, else the one for its kind. Pure. */
 import type { FailingCheck, Reasons } from '../../model/peer.ts';
-import { noAction } from '../../model/remedies.ts';
-
-/** A cycle starts what is stopped, and puts a server in its role. */
-export const runCycle = 'agent once # its agent does the same in the next cycle';
+import { growDisk, noAction, runCycle } from '../../model/remedies.ts';
 
 /** For a wait without a remedy of its own. */
 export const goesOn = 'agent status --watch # the agent goes on by itself once that is so';
@@ -17,7 +14,7 @@ const acknowledge = (): string => "acknowledge it in Orchestrator's web interfac
 const byCheck: ReadonlyMap<string, (service: string) => string> = new Map([
   ['process', () => runCycle],
   ...['health', 'store', 'serving', 'write', 'router'].map((check) => [check, restart] as const),
-  ['disk', () => 'free space there, or grow the volume: aws ec2 modify-volume --volume-id VOLUME --size GIB'],
+  ['disk', () => growDisk],
   ['backup', () => 'agent backup now'],
   ['backup-proof', () => 'agent backup verify'],
   ['quorum', rejoinRaft],

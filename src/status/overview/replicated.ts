@@ -5,7 +5,7 @@ import { activationOf, highestClaim } from '../../cluster/record/epochs.ts';
 import { newestVoters } from '../../cluster/voters/listed.ts';
 import { statusesOf } from '../../failover/switchover/snapshot.ts';
 import { lastKnown } from '../../model/reading.ts';
-import { docPage } from '../../model/remedies.ts';
+import { docPage, noAction } from '../../model/remedies.ts';
 import { catchingUpText } from './backlog.ts';
 import { on } from './causes.ts';
 import { copyToolRemarks } from './copy-tool.ts';
@@ -187,7 +187,7 @@ const awaitingReplica = ({ host }: Server, replicas: readonly Server[], service:
       severity: 'fail',
       instance: host.member.id,
       because: `${host.name}: it stays read-only until a replica acknowledges`,
-      remedy: 'agent status --watch',
+      remedy: noAction,
       is: on([host.member.id], `role ${service}`),
       after: on(
         replicas.map((replica) => replica.host.member.id),

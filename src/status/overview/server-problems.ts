@@ -2,12 +2,11 @@
 import { lacksData } from '../../failover/drill/acknowledgers.ts';
 import { serverReport } from '../../failover/role/server-report.ts';
 import type { Problem } from '../../model/overview.ts';
-import { noAction } from '../../model/remedies.ts';
+import { noAction, runCycle } from '../../model/remedies.ts';
 import { type Backlog, backlogOf } from './backlog.ts';
 import { type Cause, type Finding, on, type ProblemKind } from './causes.ts';
 import { type Host, type OverviewInput, onHost, problemOf, reasonsAt } from './input.ts';
 import { detailOf } from './problems.ts';
-import { runCycle } from './remedies.ts';
 
 export const publishedByHost = ({ status }: Host, service: string) => serverReport.anyAge(status, service);
 

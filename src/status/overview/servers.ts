@@ -1,5 +1,7 @@
 /** Each database server beside the recorded primary: what it does now, and what is wrong with that. Pure. */
+
 import type { OverviewMember } from '../../model/overview.ts';
+import { endLag } from '../../model/remedies.ts';
 import { maxLagSeconds } from '../../model/verdict.ts';
 import type { Finding } from './causes.ts';
 import { isDiskStalled } from './disks.ts';
@@ -110,7 +112,7 @@ export const replicaOf = (
   const lags = lagSeconds > maxLagSeconds + (publishedByHost(host, service).delaySeconds ?? 0);
   const state = lags ? 'lagging' : 'streaming';
   const because = `it is ${lagSeconds} s behind`;
-  const remedy = 'agent status --watch # if the lag grows, end long queries there, or use a larger instance';
+
   const late = host.status.serving?.silent === 'slow' ? [slow(host)] : [];
   return {
     host,
@@ -123,7 +125,7 @@ export const replicaOf = (
     row: { parts, state, follows: primary.member.id, streams: true, lagSeconds, ...note },
     problems: [
       ...errantProblems,
-      ...(lags ? [findingOf(host, { state, severity: 'degraded', because, remedy })] : late),
+      ...(lags ? [findingOf(host, { state, severity: 'degraded', because, remedy: endLag })] : late),
     ],
   };
 };

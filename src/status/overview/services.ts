@@ -4,9 +4,10 @@ import { counted } from '../../lib/style.ts';
 import type { OverviewService, Problem } from '../../model/overview.ts';
 import { awaitedStage, type StageResult } from '../../model/plan.ts';
 import { earlyEndHint, forgetAfterMs } from '../../model/program.ts';
+import { runCycle } from '../../model/remedies.ts';
 import { isStarting, type UnitState } from '../../model/units.ts';
 import type { Verdict } from '../../model/verdict.ts';
-import { goesOn, remedyOfCheck, runCycle } from './remedies.ts';
+import { goesOn, remedyOfCheck } from './remedies.ts';
 import { roughly } from './service-table.ts';
 
 export interface SeenService {

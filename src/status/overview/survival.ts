@@ -4,9 +4,11 @@ import { quorumOf } from '../../cluster/members/digest.ts';
 import { electedLate } from '../../failover/drill/backstop.ts';
 import { outlookOf } from '../../failover/drill/decide.ts';
 import type { Block } from '../../model/drill.ts';
+import { runCycle } from '../../model/remedies.ts';
 import { type Cause, type Finding, on } from './causes.ts';
-import type { Host, OverviewInput } from './input.ts';
+import { type Host, type OverviewInput, onHost } from './input.ts';
 import { isStuck } from './problems.ts';
+import { goesOn } from './remedies.ts';
 import { failsCheck, type Server } from './servers.ts';
 
 /** `intended`: the configuration wants no more. `late`: why the agents would have to elect in Orchestrator's place. */
@@ -21,7 +23,7 @@ interface Late {
   readonly isUnknown: boolean;
 }
 
-const unexplained: Block = { because: 'no reason is known', remedy: 'agent drill' };
+const unexplained: Block = { because: 'no reason is known', remedy: goesOn };
 
 /** An agent stores its acknowledgement in a cycle: not while its cycles fail, on a full disk for instance, or one hangs. */
 const canVote = ({ status }: Host): boolean =>
@@ -35,26 +37,44 @@ const lacksOrchestrator = ({ profiles }: OverviewInput, host: Host): boolean =>
 
 const idsOf = (servers: readonly Server[]): readonly string[] => servers.map(({ host }) => host.member.id);
 
+/** The remedy of the first of them. A problem of that host that explains the block has the last word. */
+const onFirst = (command: string, [first]: readonly Server[]): string =>
+  first === undefined ? 'add hosts to the group: a failover needs three' : onHost(command, first.host);
+
 const withoutRaft = (
   input: OverviewInput,
   replicas: readonly Server[],
   voters: number,
 ): Block | undefined => {
-  const left = replicas.filter(({ host }) => !lacksOrchestrator(input, host)).length;
+  const lacking = replicas.filter(({ host }) => lacksOrchestrator(input, host));
+  const left = replicas.length - lacking.length;
   if (left >= quorumOf(voters)) return undefined;
   const because = `${left} of ${voters} Orchestrators would be left, and a quorum is ${quorumOf(voters)}`;
-  return { because, remedy: 'agent drill', part: 'raft', instances: idsOf(replicas) };
+  return { because, remedy: onFirst(runCycle, lacking), part: 'raft', instances: idsOf(replicas) };
 };
 
 const foreseen = (input: OverviewInput, replicas: readonly Server[], voters: number): Survival => {
-  const no = (because: string, part: Block['part'] & {}, blamed = replicas) => ({
+  const no = (
+    because: string,
+    part: Block['part'] & {},
+    blamed = replicas,
+    remedy = onFirst(runCycle, blamed),
+  ) => ({
     survives: false as const,
-    reason: { because, remedy: 'agent drill', part, instances: idsOf(blamed) },
+    reason: { because, remedy, part, instances: idsOf(blamed) },
   });
   const quorum = `a quorum is ${quorumOf(voters)}`;
   const able = replicas.filter(({ host }) => canVote(host));
   if (able.length < quorumOf(voters))
-    return no(`${able.length} of ${voters} agents would be left that can vote, and ${quorum}`, 'agents');
+    return no(
+      `${able.length} of ${voters} agents would be left that can vote, and ${quorum}`,
+      'agents',
+      replicas,
+      onFirst(
+        'systemctl restart --no-block hostkeel',
+        replicas.filter(({ host }) => !canVote(host)),
+      ),
+    );
   if (!replicas.some(({ serves }) => serves))
     return replicas.some(({ host }) => host.status?.serving?.receives === true)
       ? { ...no('no replica applies what it receives, and a successor must', 'servers'), survives: undefined }

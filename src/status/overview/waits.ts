@@ -1,9 +1,9 @@
 /** Ties a waiting stage to what it waits for, and to the server's problem that it would end. Pure. */
 import type { HealthSummary, Reasons } from '../../model/peer.ts';
-import { noAction } from '../../model/remedies.ts';
+import { noAction, runCycle } from '../../model/remedies.ts';
 import { type Cause, type Finding, on } from './causes.ts';
 import { type Host, type OwnDetails, onHost, reasonsAt } from './input.ts';
-import { goesOn, runCycle } from './remedies.ts';
+import { goesOn } from './remedies.ts';
 
 /** What would explain the wait: the role store, or a host that it waits for. */
 export const awaitedBy = ({ waitsFor = '' }: HealthSummary['stages'][number]): readonly Cause[] =>

@@ -1,11 +1,7 @@
 /** When one agent votes that the primary is lost, from what it sees pass after pass. */
 import { describe, expect, it } from 'vitest';
-import {
-  ballotOf,
-  type ElectionInput,
-  type Tracked,
-  trackElection,
-} from '../../../../src/failover/election/outage.ts';
+import type { ElectionInput } from '../../../../src/failover/election/input.ts';
+import { ballotOf, type Tracked, trackElection } from '../../../../src/failover/election/outage.ts';
 import { holderTerms } from '../../../../src/failover/lease/terms.ts';
 import type { ArbiterView } from '../../../../src/model/arbiter.ts';
 import type { JsonObject } from '../../../../src/model/json.ts';
