@@ -18,9 +18,13 @@ export const inSyncFields = {
   leaving: instances('those of them that can no longer acknowledge, and whose commits are all in `needs`'),
   needs: field.text("the primary's position by then; empty without `leaving`"),
   out: instances('those of them whose commits are on other replicas, so that no successor needs them'),
-  standIns: instances(
-    'the voters of an older series that acknowledge for want of others, until they are `out` again',
-  ).default([]),
+  standIns: z
+    .array(z.string())
+    .readonly()
+    .default([])
+    .describe(
+      'the voters of an older series that acknowledge for want of others, until they are `out` again',
+    ),
 };
 
 const setShape = z.object(inSyncFields);
