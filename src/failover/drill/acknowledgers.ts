@@ -79,8 +79,7 @@ const remedyOf = (reports: Reports, voter: Voter): string => {
   if (lacksData(reported)) return noAction;
   if (reported.passive !== undefined) return 'agent upgrade --finish # or --rollback';
   if (halted === 'broken') return 'agent rebuild --yes';
-  if (halted === 'stopped')
-    return `agent sql -e '${reported.dialect === 'postgresql' ? 'SELECT pg_catalog.pg_wal_replay_resume()' : 'START REPLICA'}'`;
+  if (halted === 'stopped') return 'start its replication again';
   return (lag ?? 0) > successorLagSeconds ? endLag : runCycle;
 };
 
