@@ -29,7 +29,7 @@ it('loses no row that one of four replicas had received and not applied, and the
   await load.untilAcknowledged(Date.now(), [keeper, ...others], 120_000);
   await lost.boot();
   await untilConverged(cluster.hosts, 180_000);
-  const seen = await load.stop(cluster.hosts);
+  const seen = await load.stop(cluster.hosts, 120_000);
   console.log(describeSeen('power off among five', seen));
   expect(faultsOf(seen)).toEqual([]);
 }, 600_000);
@@ -48,7 +48,7 @@ it('loses the primary and ten seconds later a replica, and goes on without both'
   await load.untilAcknowledged(Date.now(), left, 120_000);
   await Promise.all([load.writer.boot(), replica.boot()]);
   await untilConverged(cluster.hosts, 180_000);
-  const seen = await load.stop(cluster.hosts);
+  const seen = await load.stop(cluster.hosts, 120_000);
   console.log(describeSeen('a second loss in a failover', seen));
   expect(faultsOf(seen)).toEqual([]);
 }, 600_000);
@@ -80,7 +80,7 @@ it.each<[string, (load: Load, successor: Host) => Promise<unknown>]>([
     await load.untilAcknowledged(Date.now(), left, 120_000);
     await Promise.all([load.writer.boot(), successor.boot()]);
     await untilConverged(cluster.hosts, 180_000);
-    const seen = await load.stop(cluster.hosts);
+    const seen = await load.stop(cluster.hosts, 120_000);
     console.log(describeSeen(`a successor lost ${when}`, seen));
     expect(faultsOf(seen)).toEqual([]);
   },
