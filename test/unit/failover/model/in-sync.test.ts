@@ -6,6 +6,7 @@ import { type CommitHistory, commitsAgain, play } from '../../../support/failove
 import {
   comingsAndGoings,
   lateReturns,
+  lostSuccessors,
   neededReturns,
   twoLosses,
 } from '../../../support/failover/model/commits/histories.ts';
@@ -54,6 +55,7 @@ describe('a cluster with the in-sync set', { timeout: 120_000 * times }, () => {
     ['3 hosts', comingsAndGoings({ count: 3 }), 30],
     ['5 hosts', comingsAndGoings({ count: 5 }), 15],
     ['5 hosts, two of which are lost in one failover', twoLosses({}, fc.nat(16_000), fc.constant(0)), 15],
+    ['5 hosts whose successor is lost around its first write', lostSuccessors({ elects: 'first' }), 15],
     ['7 hosts', comingsAndGoings({ count: 7, elects: 'first' }), 6],
     ['3 hosts of two releases', comingsAndGoings({ count: 3 }, releases), 20],
     ['5 hosts of two releases', comingsAndGoings({ count: 5, elects: 'first' }, releases), 10],

@@ -222,6 +222,25 @@ export const twoLosses = (setting: Partial<Setting>, apart: fc.Arbitrary<number>
   );
 };
 
+/** Of five hosts the primary is cut off. Around its successor's first write more befalls the others, and then the successor is lost. */
+export const lostSuccessors = (setting: Partial<Setting> = {}) => {
+  const among = [
+    ...lags,
+    'agent dies',
+    'agent is downgraded',
+    'link breaks',
+    'links are back',
+    'store stands still',
+  ] as const;
+  return historiesOf(
+    { count: 5, ...setting },
+    at('host is cut off', 0, between(6_000, 12_000)),
+    upTo(4, one(among, fc.nat(4), fc.nat(1_000), fc.nat(4))),
+    one(['host loses power', 'host is cut off'], primary, fc.nat(3_000)),
+    upTo(1, at('links are back', 0)),
+  );
+};
+
 /** A replica has left the in-sync set, and is back without its relay log when commits already wait for want of the other. */
 export const neededReturns = () =>
   historiesOf(
