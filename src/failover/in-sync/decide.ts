@@ -147,7 +147,9 @@ const decide = (context: Context, before: UnfitSince): InSyncDecision => {
   const isMixed = replicas.some((one) => isOlderAgent(freshServer(input, one)));
   const mayShrink =
     (input.local.open || isPreparing(input)) && !isMixed && without(fit, set.muted).length >= acks;
-  const muting = mayShrink ? without(overdue, set.muted) : [];
+  // The lost primary is locked out while the replicas attach.
+  const isEarly = (one: string): boolean => one === replaced && isPreparing(input) && !isMixed;
+  const muting = without(overdue, set.muted).filter((one) => mayShrink || isEarly(one));
 
   const isPassive = (one: string): boolean => freshServer(input, one).passive !== undefined;
   const active = without(acknowledging, overdue).filter((one) => !isPassive(one));

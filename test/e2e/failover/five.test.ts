@@ -62,7 +62,17 @@ const successorOf = async (holder: string): Promise<Host | undefined> => {
 
 it.each<[string, (load: Load, successor: Host) => Promise<unknown>]>([
   ['a second after its claim', () => sleep(1_000)],
-  ['right after its first commit', (load, successor) => load.untilAcknowledged(0, [successor])],
+  [
+    'right after its first commit',
+    async (load, successor) => {
+      await load.untilAcknowledged(0, [successor]);
+      // Only on a busy machine is that still to come.
+      await untilOutOfSync(
+        cluster.hosts.filter((host) => host !== load.writer),
+        load.writer,
+      );
+    },
+  ],
 ])(
   'loses the primary, and its successor %s, and goes on without both',
   async (when, untilThen) => {
