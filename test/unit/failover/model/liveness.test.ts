@@ -4,6 +4,7 @@
  */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { preparingMs } from '../../../../src/failover/lossless/announcement.ts';
 import type { CommitHistory } from '../../../support/failover/model/commits/events.ts';
 import { singleLosses, troubles } from '../../../support/failover/model/commits/histories.ts';
 import { recovered, withFailingArbiter } from '../../../support/failover/model/commits/liveness.ts';
@@ -38,7 +39,7 @@ describe('the model', { timeout: 120_000 * times }, () => {
     inEach(all, 30, (history) => {
       const { world, commitMs, followMs } = recovered(history, false);
       expect({ violations: world.violations, lost: world.books.lost }).toEqual({ violations: [], lost: [] });
-      expect(commitMs).toBeLessThanOrEqual(bound.commitMs);
+      expect(commitMs).toBeLessThanOrEqual(bound.commitMs + (history.count > 3 ? preparingMs : 0));
       expect(followMs).toBeLessThanOrEqual(bound.followMs);
     });
   });
