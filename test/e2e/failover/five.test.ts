@@ -61,7 +61,15 @@ const successorOf = async (holder: string): Promise<Host | undefined> => {
 };
 
 it.each<[string, (load: Load, successor: Host) => Promise<unknown>]>([
-  ['a second after its claim', () => sleep(1_000)],
+  [
+    'just before its first write',
+    () =>
+      until(
+        'its epoch is activated',
+        async () => (await topEpoch(cluster.aws)).opened,
+        async () => 'it is not',
+      ),
+  ],
   [
     'right after its first commit',
     async (load, successor) => {
