@@ -7,6 +7,7 @@ import {
   untilAnnounced,
 } from '../../../../src/failover/lossless/announcement.ts';
 import { evidenceOf } from '../../../../src/failover/lossless/handover.ts';
+import { decidePrimary } from '../../../../src/failover/role/activate.ts';
 import type { Announcement } from '../../../../src/model/election.ts';
 import type { PeerAnswer } from '../../../../src/model/peer.ts';
 import type { RoleRecord } from '../../../../src/model/roles.ts';
@@ -84,6 +85,19 @@ describe('the holder', () => {
     expect(waitsFor(voter('i-3', 2, 2), voter('i-4', 2, 1), voter('i-5', 2, 1))).toBe(unheard);
     expect(waitsFor(voter('i-3', 2, 2), voter('i-4', 2, 2))).toBeUndefined();
     expect(waitsFor(voter('i-3', 2, 2), voter('i-4', 2))).toBeUndefined();
+  });
+
+  it('is made writable only after that', () => {
+    const decisionWith = (announced: number) => {
+      const peers = ['i-3', 'i-4'].map((id) => voter(id, 2, announced));
+      const input = { election: { ...election, announcement: { heard: 2 } } };
+      return decidePrimary(...losslessCase({ peers, record: opened, input }), five, {
+        ...second,
+        elected: 'failover',
+      });
+    };
+    expect(decisionWith(1)).toMatchObject({ kind: 'wait', until: unheard });
+    expect(decisionWith(2)).toMatchObject({ kind: 'open', epoch: 2 });
   });
 
   it('does not count a voter that has acknowledged a later claim', () => {
