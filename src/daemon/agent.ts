@@ -11,6 +11,7 @@ import type { PeerStatus } from '../model/peer.ts';
 import type { Plan } from '../model/plan.ts';
 import type { Selection } from '../model/selection.ts';
 import type { AgentState } from '../model/state.ts';
+import type { RoleStore } from '../providers/role-store/port.ts';
 import { Backlogs } from './status/backlogs.ts';
 import { earlyStatus, type FirstFacts, ownStatus } from './status/own-status.ts';
 
@@ -21,6 +22,7 @@ export interface Assembled {
   readonly governor: Governor;
   readonly cycle: Cycle;
   readonly collector: { readonly latest: FirstFacts };
+  readonly ports?: { readonly store: (incarnation: string) => Pick<RoleStore, 'get'> };
 }
 
 export interface Loaded {

@@ -29,6 +29,7 @@ import type { RunningAgent } from '../agent.ts';
 import type { View } from '../http/view-port.ts';
 import { drillSettings } from '../operations/drill.ts';
 import { withServing } from './own-status.ts';
+import { StoreProbe } from './store-probe.ts';
 import { type ViewDeps, viewOf } from './view.ts';
 
 const readTimeoutMs = 3_000;
@@ -100,6 +101,7 @@ const wakeMs = 5_000;
 export class OverviewReader {
   readonly units: UnitStatusReader;
   readonly #deps: OverviewReaderDeps;
+  readonly #store: StoreProbe;
   readonly #answers = new Map<string, { readonly answer: PeerAnswer; readonly mono: number }>();
   readonly #asking = new Map<string, Promise<void>>();
   readonly #remembered = new Map<string, PeerStatus>();
@@ -108,9 +110,12 @@ export class OverviewReader {
   constructor(deps: OverviewReaderDeps) {
     this.#deps = deps;
     this.units = new UnitStatusReader(deps.agent, deps.service?.units);
+    this.#store = new StoreProbe(deps.clock, (incarnation) =>
+      deps.agent.assembled?.ports?.store(incarnation),
+    );
   }
 
-  /** Queries the peers and builds the overview. Never waits for the cloud or the role store. */
+  /** Queries the peers and the role store, and builds the overview. Never waits for a store that the last pass could not read. */
   async read(): Promise<Overview> {
     const { agent, serving, clock, wake } = this.#deps;
     const { facts } = agent;
@@ -122,7 +127,13 @@ export class OverviewReader {
       wake('the cluster status was requested');
     }
     const asked = this.#newest(facts).map((peer) => this.#queryPeer(peer, facts, wakes));
-    const [own] = await Promise.all([serving(), this.units.read(), this.#deps.probeProcesses?.(), ...asked]);
+    const [own] = await Promise.all([
+      serving(),
+      this.units.read(),
+      this.#deps.probeProcesses?.(),
+      this.#store.probe(facts),
+      ...asked,
+    ]);
     return this.cached(own);
   }
 
@@ -201,7 +212,11 @@ export class OverviewReader {
     if (facts === undefined || own === undefined) return undefined;
     const peers = this.#newest(facts);
     this.remember(peers);
-    return { facts: { ...facts, peers }, own, remembered: this.#remembered };
+    return {
+      facts: { ...facts, peers, roles: this.#store.amend(facts.roles) },
+      own,
+      remembered: this.#remembered,
+    };
   }
 
   /** The newest answer of each peer. An answer to a status request has more detail, so it briefly outranks a cycle's newer one. */

@@ -1,9 +1,10 @@
 /** While AWS does not answer, commits go on after a crash of the primary, the end of its agent, and reboots of the replicas. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import type { Host } from '../../../lab/bed/index.ts';
 import { describeSeen, faultsOf, type Load, startLoad } from '../../../lab/client/load.ts';
 import { idOf, secrets } from '../../../lab/cluster/cluster.ts';
-import { sentenceOf, until, untilConverged } from '../../../lab/cluster/look.ts';
+import { agent, sentenceOf, until, untilConverged } from '../../../lab/cluster/look.ts';
 import { topEpoch } from '../../../lab/cluster/record.ts';
 import { signalServer, unitOf } from '../../../lab/cluster/server.ts';
 import { cluster, shareCluster } from '../../../lab/cluster/shared.ts';
@@ -41,6 +42,9 @@ describe.each(['mariadb', 'postgresql'] as const)('%s', (server) => {
     ({ epoch } = await topEpoch(aws));
     for (const service of ['ssm', 'secretsmanager', 'autoscaling', 'ec2'] as const)
       await aws.faults.add({ service, kind: 'silence', count: 'always' });
+    // The store's last answer counts for five seconds.
+    await sleep(5_000);
+    expect((await agent(load.writer, 'status')).stdout).toContain('would NOT be survived');
     await Promise.all(hosts.map((host) => untilSaid(host, /the role store is read/)));
     const at = Date.now();
     const { writer } = load;

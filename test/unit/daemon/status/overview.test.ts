@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { peerRoutes } from '../../../../src/daemon/http/peer-routes.ts';
 import { aboutOf } from '../../../../src/daemon/status/health-summary.ts';
 import { OverviewReader } from '../../../../src/daemon/status/overview.ts';
@@ -82,6 +82,21 @@ describe('the cluster overview', () => {
     await states();
     expect(questions.map(({ wake }) => wake)).toEqual([true, true, false, false]);
     expect(woken).toHaveLength(1);
+  });
+
+  it('foretells no failover once the role store fails, though the last cycle has read it', async () => {
+    const { onlooker, agent, time } = setUp(async (id) => answerOf(id));
+    const get = vi.fn().mockRejectedValueOnce(new Error('SSM answers 503')).mockResolvedValue('{}');
+    Object.assign(agent, { assembled: { services: [], ports: { store: () => ({ get }) } } });
+    const blamesStore = async () =>
+      (await onlooker.read()).problems.some(({ because }) => because.includes('SSM answers 503'));
+    expect(await blamesStore()).toBe(false);
+    time.mono += 6_000;
+    expect(await Promise.all([blamesStore(), blamesStore()])).toEqual([true, true]);
+    expect((await onlooker.read()).survives).toBe(false);
+    expect(get).toHaveBeenCalledTimes(1);
+    time.mono += 6_000;
+    expect(await blamesStore()).toBe(false);
   });
 
   it('says what the first cycle does, or why it failed', async () => {
