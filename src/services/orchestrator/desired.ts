@@ -2,7 +2,6 @@
 
 import { isReader } from '../../cluster/readers.ts';
 import { highestClaim } from '../../cluster/record/epochs.ts';
-import { arbiterRewoundNote } from '../../cluster/reports/rewind.ts';
 import { decideVoters } from '../../cluster/voters/voters.ts';
 import type { ProfileInput } from '../../engine/profile/profile.ts';
 import type { Facts } from '../../model/facts.ts';
@@ -10,13 +9,13 @@ import type { JsonObject } from '../../model/json.ts';
 import { lastKnown } from '../../model/reading.ts';
 import { docPage } from '../../model/remedies.ts';
 import { rewindIn } from '../../model/rewind.ts';
-import type { Rewind, VotersEntry } from '../../model/roles.ts';
+import type { VotersEntry } from '../../model/roles.ts';
 import type { SampleHost } from '../../model/sample-host.ts';
 import { secretMatches } from '../../model/secret.ts';
 import type { DesiredStage, FileWant, PackageWant, Want } from '../../model/want.ts';
 import { missingKeys } from '../common/desired-secret.ts';
 import { ownStage } from '../common/desired-stage.ts';
-import { create, note } from '../common/replication/steps.ts';
+import { create } from '../common/replication/steps.ts';
 import { stopUnit, waitFor } from '../common/wants.ts';
 import { isPlain } from '../mysql/tls/published.ts';
 import { yieldFirst } from './coordination.ts';
@@ -33,6 +32,7 @@ import { firewallStages } from './desired-firewall.ts';
 import { leaderStages } from './desired-leader.ts';
 import { afterStart } from './desired-ready.ts';
 import { listOnDisk, startWithExistingFiles } from './desired-remembered.ts';
+import { repairWants, rewindWants } from './desired-reset.ts';
 import { renderSettings, type SettingsInput } from './desired-settings.ts';
 import { leavingUnitLines, tlsFiles, tlsToRender, tlsUnitLines } from './desired-tls.ts';
 import { unitWant } from './desired-unit.ts';
@@ -159,6 +159,7 @@ const configured = (
   const hasExpired = loaded !== undefined && facts.at.wall >= loaded.certificate.valid[1];
   return [
     ...files,
+    ...repairWants(input.service, facts, observed, entry),
     {
       ...unitWant(input, facts, settings, secrets, tls),
       // A turn needs the API, which the agent no longer trusts.
@@ -282,39 +283,11 @@ const prerequisitesOf = (facts: Facts, secrets: OrchestratorSecrets | undefined)
   return [{ missing, remedy, exit: 'config' as const }];
 };
 
-/**
- * Deletes Orchestrator's database and raft log in a rewind, because they hold the previous incarnation's servers and recoveries.
- */
-const rewindWants = (
-  { service }: Input,
-  facts: Facts,
-  { unit }: Observed,
-  rewind: Rewind,
-): readonly Want[] => {
-  const because = 'the cluster is rewound';
-  if (arbiterRewoundNote().whole(facts.state)?.incarnation === rewind.incarnation)
-    return [waitFor('barrier', 'the cluster has begun again', ['the database'], because)];
-  const seen = waitFor('local', `${paths.unit} is seen stopped`, [paths.unit], because);
-  if (unit.kind === 'unknown') return [seen];
-  if (!['inactive', 'failed'].includes(unit.value.active))
-    return [stopUnit(service, paths.unit, because), seen];
-  const database = ['', '-wal', '-shm', '-journal'].map((end) => `${paths.database}${end}`);
-  const argv = ['/bin/rm', '-rf', '--', paths.raft, ...database];
-  return [
-    {
-      kind: 'do',
-      step: { id: `${service}/command.run/forget`, kind: 'command.run', argv, timeoutMs: 60_000, because },
-    },
-    note(service, 'rewound', { notes: arbiterRewoundNote().write(rewind) }, because),
-    seen,
-  ];
-};
-
 /** Pure. The service's main stage, and the stages of the agent on the raft leader's host. */
 export const desired = (input: Input, facts: Facts, observed: Observed): readonly DesiredStage[] => {
   const rewind = rewindIn(lastKnown(facts.roles)?.value);
   if (rewind !== undefined)
-    return [{ ...ownStage(input, [], rewindWants(input, facts, observed, rewind)), dependsOn: [] }];
+    return [{ ...ownStage(input, [], rewindWants(input.service, facts, observed, rewind)), dependsOn: [] }];
   const secrets = pickSecrets(lastKnown(facts.secrets)?.value);
   return [
     ownStage(input, prerequisitesOf(facts, secrets), wantsOf(input, facts, observed, secrets)),

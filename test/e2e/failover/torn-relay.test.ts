@@ -34,6 +34,7 @@ const tears = {
     boots: [
       `empty binlog.index master.info; ${own('empty')}`,
       `zero *.index *.info relay.0*; ${own('zero')}`,
+      'zero $(find /var/lib/orchestrator -type f)',
     ],
   },
   mysql: {
