@@ -64,6 +64,8 @@ export interface Facts {
    * majority.
    */
   readonly claimed?: { readonly epoch: number; readonly mono: number; readonly lastProof?: number };
+  /** The same for the first claim after the active epoch, whoever holds it. */
+  readonly firstClaim?: NonNullable<Facts['claimed']>;
   /** By service. A server that could not be observed in this pass is left out. */
   readonly writability?: { readonly [service: string]: Writability };
   /** Absent while Orchestrator's view is unknown. */

@@ -87,7 +87,7 @@ export interface ActivationEntry {
   readonly previousClosed: 'none' | 'ack' | 'gone' | 'lease';
   /** Absent for a cluster's first primary, and in entries of releases up to 0.2.0. */
   readonly handover?: Handover;
-  /** If the claim `announces`: what its holder had before its first write. */
+  /** If the claim `announces`, or commits wait for two replicas: what its holder had before its first write. */
   readonly position?: string;
   readonly at: string;
 }

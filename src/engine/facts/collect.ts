@@ -4,7 +4,7 @@ import { mergeReading } from '../../cluster/members/reading.ts';
 import { stabilityOf, trackStability } from '../../cluster/members/stability.ts';
 import { newestVoters } from '../../cluster/voters/listed.ts';
 import { trackElection } from '../../failover/election/outage.ts';
-import { type Claimed, trackClaimed } from '../../failover/lease/claimed.ts';
+import { type ClaimedInput, trackClaimed, trackFirstClaim } from '../../failover/lease/claimed.ts';
 import type { RenewalsGranted } from '../../failover/lease/renewals-granted.ts';
 import { serverReport } from '../../failover/role/server-report.ts';
 import { trackServers, trackWritability } from '../../failover/role/writability.ts';
@@ -188,8 +188,11 @@ export class Collector {
     const at = clock.now();
     const stability = stabilityOf(this.memory.stability, at);
     const seen = { at, host, identity, members, stability, peersAsked, peers, secrets: bundle, roles, state };
-    this.memory.claimed = this.#trackClaimed(seen);
-    return this.memory.claimed === undefined ? seen : { ...seen, claimed: this.memory.claimed };
+    const acknowledgements = this.#acknowledgements(seen);
+    this.memory.claimed = acknowledgements && trackClaimed(this.memory.claimed, acknowledgements);
+    this.memory.firstClaim = acknowledgements && trackFirstClaim(this.memory.firstClaim, acknowledgements);
+    const { claimed, firstClaim } = this.memory;
+    return { ...seen, ...(claimed && { claimed }), ...(firstClaim && { firstClaim }) };
   }
 
   /**
@@ -200,7 +203,7 @@ export class Collector {
     this.memory.publishedAck = acknowledged;
   }
 
-  #trackClaimed({ at, identity, members, peers, roles }: BaseFacts): Claimed | undefined {
+  #acknowledgements({ at, identity, members, peers, roles }: BaseFacts): ClaimedInput | undefined {
     const instance = lastKnown(identity)?.value.instance;
     const incarnation = lastKnown(members)?.value.incarnation;
     if (instance === undefined || incarnation === undefined) return undefined;
@@ -213,7 +216,7 @@ export class Collector {
     const number = record === undefined ? undefined : newestVoters(record)?.number;
     if (number !== undefined && number !== this.memory.listed?.number)
       this.memory.listed = { number, mono: at.mono };
-    return trackClaimed(this.memory.claimed, {
+    return {
       record,
       ...(this.memory.listed === undefined ? {} : { listedSince: this.memory.listed.mono }),
       own: { instance, ...own },
@@ -221,7 +224,7 @@ export class Collector {
       cluster: this.config.cluster.name,
       incarnation,
       now: at,
-    });
+    };
   }
 
   /**

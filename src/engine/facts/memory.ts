@@ -27,6 +27,7 @@ export interface Memory {
   stability: StabilityTrack;
   merged: Known<MemberList> | undefined;
   claimed: Claimed | undefined;
+  firstClaim: Claimed | undefined;
   /** The newest list of voters, and when it was first read, ms since boot. */
   listed: Listed | undefined;
   /** This agent's acknowledgement as the peers can currently see it. */
@@ -54,6 +55,7 @@ export const newMemory = (clock: Clock, state: AgentState, kept?: Kept): Memory 
   stability: newStability,
   merged: state.members,
   claimed: undefined,
+  firstClaim: undefined,
   listed: undefined,
   publishedAck: undefined,
   published: undefined,

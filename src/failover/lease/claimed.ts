@@ -10,11 +10,12 @@ import {
   clusterStatuses,
   highestClaim,
   highestKnown,
+  lastActivated,
 } from '../../cluster/record/epochs.ts';
 import { newestVoters } from '../../cluster/voters/listed.ts';
 import { defaultTerms } from '../../model/lease.ts';
 import type { PeerAnswer, PeerStatus } from '../../model/peer.ts';
-import type { RoleRecord, Voter } from '../../model/roles.ts';
+import type { ClaimEntry, RoleRecord, Voter } from '../../model/roles.ts';
 import type { Instant } from '../../model/time.ts';
 
 export interface Claimed {
@@ -65,20 +66,55 @@ const lastRenewalOf = (
   return last === undefined || listedSince === undefined ? undefined : Math.max(last, listedSince);
 };
 
-/** Updates t_claim from a new reading. Undefined unless this instance holds the highest epoch, with a known majority. */
-export const trackClaimed = (previous: Claimed | undefined, snapshot: ClaimedInput): Claimed | undefined => {
+/** The highest claim, whoever holds it, if no agent knows a later one. */
+const newestClaimOf = ({
+  record,
+  own,
+  peers,
+  cluster,
+  incarnation,
+}: ClaimedInput): ClaimEntry | undefined => {
+  if (record === undefined) return undefined;
+  const top = highestClaim(record);
+  const highest = highestKnown(
+    record,
+    own.acknowledged?.epoch ?? 0,
+    clusterStatuses(peers, cluster, incarnation),
+  );
+  return top?.epoch === highest ? top : undefined;
+};
+
+/** Undefined unless a majority has acknowledged that claim. */
+const majorityFor = (snapshot: ClaimedInput, { epoch }: ClaimEntry): Claimed | undefined => {
   const { record, own, now } = snapshot;
-  const top = record === undefined ? undefined : highestClaim(record);
   const list = record === undefined ? undefined : newestVoters(record);
-  if (record === undefined || top === undefined || list === undefined) return undefined;
+  if (list === undefined) return undefined;
   const peerStatuses = clusterStatuses(snapshot.peers, snapshot.cluster, snapshot.incarnation);
-  const highest = highestKnown(record, own.acknowledged?.epoch ?? 0, peerStatuses);
-  if (top.holder.instance !== own.instance || top.epoch !== highest) return undefined;
-  if (previous?.epoch === top.epoch) return previous;
   const epochOf = acknowledgedUnder(list, peerStatuses, own);
-  const have = list.members.filter((voter) => epochOf(voter) === top.epoch);
+  const have = list.members.filter((voter) => epochOf(voter) === epoch);
   const needed = quorumOf(list.members.length);
   if (have.length < needed) return undefined;
   const lastProof = lastRenewalOf(have.map(instantOf(snapshot, peerStatuses)), needed, snapshot.listedSince);
-  return { epoch: top.epoch, mono: now.mono, ...(lastProof === undefined ? {} : { lastProof }) };
+  return { epoch, mono: now.mono, ...(lastProof === undefined ? {} : { lastProof }) };
+};
+
+/** Updates t_claim from a new reading. Undefined unless this instance holds the highest epoch, with a known majority. */
+export const trackClaimed = (previous: Claimed | undefined, snapshot: ClaimedInput): Claimed | undefined => {
+  const top = newestClaimOf(snapshot);
+  if (top?.holder.instance !== snapshot.own.instance) return undefined;
+  return previous?.epoch === top.epoch ? previous : majorityFor(snapshot, top);
+};
+
+/**
+ * The same for the first claim after the active epoch that was seen with a majority, whoever holds it. Its `lastProof` bounds the
+ * old primary's lease more tightly than a later claim's, which also counts the renewals of the claimants in between.
+ */
+export const trackFirstClaim = (
+  previous: Claimed | undefined,
+  snapshot: ClaimedInput,
+): Claimed | undefined => {
+  const active = (snapshot.record && lastActivated(snapshot.record)?.epoch) ?? 0;
+  if (previous !== undefined && previous.epoch > active) return previous;
+  const top = newestClaimOf(snapshot);
+  return top !== undefined && top.epoch > active ? majorityFor(snapshot, top) : undefined;
 };

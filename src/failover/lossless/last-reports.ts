@@ -51,10 +51,13 @@ export const mayHaveSuccessor = (input: RoleInput, record: RoleRecord, opened: C
  * Whether the old primary was fenced for good by then. Before a majority has acknowledged this host's claim, that is only likely:
  * this agent had granted no renewal for a fence wait.
  */
-const wasFenced = ({ roleStore, claimed }: RoleInput, opened: ClaimEntry, at: number): boolean =>
+const wasFenced = ({ roleStore, claimed, firstClaim }: RoleInput, opened: ClaimEntry, at: number): boolean =>
   roleStore === 'ssm' &&
   opened.terms?.named === true &&
-  (claimed === undefined || at >= fenceEnd(claimed.lastProof ?? claimed.mono, termsOf(opened, roleStore)));
+  (claimed === undefined ||
+    [claimed, firstClaim ?? claimed].some(
+      ({ lastProof, mono }) => at >= fenceEnd(lastProof ?? mono, termsOf(opened, roleStore)),
+    ));
 
 /** The last report of a voter that no longer answers, if it has acknowledged no commit since. */
 export const lastReportOf = (

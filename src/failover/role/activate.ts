@@ -84,7 +84,7 @@ export const decideActivation = (
   const at = new Date(input.at.wall).toISOString();
   const evidence = input.durability && evidenceOf(input, record, epoch);
   const handover = evidence === undefined ? {} : { handover: handoverOf(input, evidence, top) };
-  const position = top.announces ? { position: input.local.executed } : {};
+  const position = top.announces || (top.lossless?.acks ?? 1) > 1 ? { position: input.local.executed } : {};
   return {
     kind: 'create',
     entry: encode.opened({ v: 1, epoch, previousClosed, ...handover, ...position, at }),

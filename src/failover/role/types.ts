@@ -125,6 +125,8 @@ export interface RoleInput {
   readonly unproved?: boolean;
   /** Since when a majority of the voters is known to have acknowledged this host's claim: t_claim (the claim rule), monotonic. */
   readonly claimed?: { readonly epoch: number; readonly mono: number; readonly lastProof?: number };
+  /** The same for the first claim after the active epoch, whoever holds it. */
+  readonly firstClaim?: NonNullable<RoleInput['claimed']>;
   /** How long after the list of voters was created an absent voter turns a wait into a refusal, ms. */
   readonly bootstrapTimeoutMs: number;
   /** The server's release, for its claims. Absent in a cluster that was never upgraded. */

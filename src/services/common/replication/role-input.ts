@@ -48,6 +48,7 @@ export const roleInputOf = (input: ProfileInput<unknown>, facts: Facts, own: OfD
   ...(facts.arbiter === undefined ? {} : { arbiter: facts.arbiter }),
   ...(facts.failedSwitchover === undefined ? {} : { failedSwitchover: facts.failedSwitchover }),
   ...(facts.claimed === undefined ? {} : { claimed: facts.claimed }),
+  ...(facts.firstClaim === undefined ? {} : { firstClaim: facts.firstClaim }),
   ...(facts.promotion === undefined ? {} : { promotion: facts.promotion }),
   ...(facts.election === undefined ? {} : { election: facts.election }),
   ...(facts.switchover === undefined ? {} : { switchover: facts.switchover }),

@@ -1,5 +1,6 @@
 /** The wants of a standby: it follows the primary, drains, or fetches from another replica. Pure. */
 
+import { activationOf } from '../../../cluster/record/epochs.ts';
 import type { WitnessNote } from '../../../failover/lossless/testimony.ts';
 import { isCurrent } from '../../../failover/lossless/testimony.ts';
 import { lastKnown } from '../../../model/reading.ts';
@@ -16,7 +17,7 @@ import type { Present } from './present.ts';
 import type { Obstacle } from './rejoin.ts';
 import { deadEndOf, isFresh, needsPosition, obstacleOf } from './rejoin.ts';
 import type { HolderReport } from './reports.ts';
-import { holderReport, memberOf, otherWitnesses, reportBy, witnessNoteOf } from './reports.ts';
+import { activeEpoch, holderReport, memberOf, otherWitnesses, reportBy, witnessNoteOf } from './reports.ts';
 import { returnedOf, returnedWants } from './returned.ts';
 import { draining, receivingFrom, settingSteps } from './role-settings.ts';
 import type { Pass } from './steps.ts';
@@ -72,6 +73,40 @@ const nextNote = (context: Context, primary: HolderReport): WitnessNote | undefi
     : undefined;
 };
 
+/**
+ * Where the record has the new primary's position, a drained standby within that history need not ask the primary. So a primary that is
+ * lost around its promotion has witnesses.
+ */
+const noteFromRecord = ({ input, facts, member, server }: Context): WitnessNote | undefined => {
+  const [record, claim, note] = [
+    lastKnown(facts.roles)?.value,
+    activeEpoch(facts),
+    witnessNoteOf(input, facts),
+  ];
+  const needs = record && claim && activationOf(record, claim.epoch)?.position;
+  if (claim === undefined || needs === undefined || note === undefined || note.epoch >= claim.epoch)
+    return undefined;
+  const mayFollow =
+    server.isDrained &&
+    server.later.length === 0 &&
+    !isUnattached(facts, input.service) &&
+    positions.contains(needs, server.executed);
+  return mayFollow && hasCaughtUp({ server: member.server, position: server.executed, note })
+    ? { epoch: claim.epoch, voters: claim.voters, marks: [member.server], needs }
+    : undefined;
+};
+
+const witnessSteps = (context: Context, note: WitnessNote | undefined): readonly DoWant[] =>
+  note === undefined
+    ? []
+    : [
+        noteStep(
+          context,
+          witnessNote(context.input.service).write(inIncarnation(context.facts, note)),
+          'it vouches for the commits that it acknowledges',
+        ),
+      ];
+
 const untilStreaming = (context: Context, primary: Voter): Want => {
   const [answer, until] = [context.observed.cluster?.primary, `it streams from ${primary.address}`];
   return answer?.kind === 'unknown'
@@ -119,7 +154,7 @@ export const fetchWants = (context: Context, { from, because }: Decided<'fetch'>
       ];
 };
 
-export const followWants = (context: Context, { writer, epoch }: Decided<'follow'>): readonly Want[] => {
+const streamingWants = (context: Context, { writer, epoch }: Decided<'follow'>): readonly Want[] => {
   const { input, facts, member, server, role } = context;
   const [primary, because] = [holderReport(input, facts), `${writer.instance} holds epoch ${epoch}`];
   const untilWritable = [waitFor('barrier', 'the primary is writable', [writer.instance], because)];
@@ -139,18 +174,10 @@ export const followWants = (context: Context, { writer, epoch }: Decided<'follow
     return confirmedPosition(context, primary) === undefined
       ? [untilStreaming(context, primary)]
       : repairWants(context, obstacle);
-  const note = nextNote(context, primary);
+  const note = noteFromRecord(context) === undefined ? nextNote(context, primary) : undefined;
   const steps = [
     ...returnedWants(context, false),
-    ...(note
-      ? [
-          noteStep(
-            context,
-            witnessNote(input.service).write(inIncarnation(facts, note)),
-            'it vouches for the commits that it acknowledges',
-          ),
-        ]
-      : []),
+    ...witnessSteps(context, note),
     ...attachSteps(context, primary.address, because),
   ];
   if (steps.length > 0 || !server.streams) return [...steps, untilStreaming(context, primary)];
@@ -162,6 +189,11 @@ export const followWants = (context: Context, { writer, epoch }: Decided<'follow
     ? [catchingUp]
     : untilInSync(input, facts, primary.instance);
 };
+
+export const followWants = (context: Context, decision: Decided<'follow'>): readonly Want[] => [
+  ...witnessSteps(context, noteFromRecord(context)),
+  ...streamingWants(context, decision),
+];
 
 /** New data takes no connections until it has streamed enough WAL to be consistent. */
 export const freshWants = (pass: Pass): readonly Want[] => {

@@ -43,6 +43,7 @@ export interface Agent {
   turn: { readonly actAt: number; readonly input: RoleInput } | undefined;
   record: Known<RoleRecord> | undefined;
   claimed: Claimed | undefined;
+  firstClaim: Claimed | undefined;
   /** The newest list of voters, and when it was first read. */
   listed: { readonly number: number; readonly mono: number } | undefined;
   /** EC2's last answer: asked for again after some seconds. */
@@ -141,6 +142,7 @@ export const makeHost = (
       turn: undefined,
       record: undefined,
       claimed: undefined,
+      firstClaim: undefined,
       listed: undefined,
       members: undefined,
       ordered: undefined,
@@ -189,6 +191,7 @@ export const killAgent = (host: Host, noticedAt: number, startsAt: number): void
     turn: undefined,
     record: undefined,
     claimed: undefined,
+    firstClaim: undefined,
     listed: undefined,
     members: undefined,
     ordered: undefined,

@@ -3,7 +3,7 @@
 import { digest } from '../../../../src/cluster/members/digest.ts';
 import { highestClaim } from '../../../../src/cluster/record/epochs.ts';
 import { newestVoters } from '../../../../src/cluster/voters/listed.ts';
-import { trackClaimed } from '../../../../src/failover/lease/claimed.ts';
+import { trackClaimed, trackFirstClaim } from '../../../../src/failover/lease/claimed.ts';
 import { serverReport } from '../../../../src/failover/role/server-report.ts';
 import type { RoleInput } from '../../../../src/failover/role/types.ts';
 import type { MemberList } from '../../../../src/model/membership.ts';
@@ -141,7 +141,9 @@ export const lookOf = (world: World, host: Host): RoleInput => {
   const number = record === undefined ? undefined : newestVoters(record)?.number;
   if (number !== undefined && number !== agent.listed?.number) agent.listed = { number, mono: now.mono };
   const listed = agent.listed === undefined ? {} : { listedSince: agent.listed.mono };
-  const claimed = trackClaimed(agent.claimed, { record, own, peers, now, ...common, ...listed });
+  const acknowledgements = { record, own, peers, now, ...common, ...listed };
+  const claimed = trackClaimed(agent.claimed, acknowledgements);
+  agent.firstClaim = trackFirstClaim(agent.firstClaim, acknowledgements);
   agent.claimed = claimed;
   if (roles.kind === 'known') agent.record = roles;
   const entry = record === undefined ? undefined : newestVoters(record);
@@ -165,6 +167,7 @@ export const lookOf = (world: World, host: Host): RoleInput => {
       ? {}
       : { arbiter: view === undefined ? unknown('no leader') : known(view, now) }),
     ...(claimed === undefined ? {} : { claimed }),
+    ...(agent.firstClaim && { firstClaim: agent.firstClaim }),
     ...agent.ordered,
     bootstrapTimeoutMs: 900_000,
     gtid: words,

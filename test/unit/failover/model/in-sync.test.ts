@@ -12,6 +12,7 @@ import {
 } from '../../../support/failover/model/commits/histories.ts';
 import { calm, recovered } from '../../../support/failover/model/commits/liveness.ts';
 import { type CommitRules, commitRules } from '../../../support/failover/model/commits/world.ts';
+import { befall } from '../../../support/failover/model/events.ts';
 import { inEach, times } from '../../../support/failover/model/runs.ts';
 
 type Histories = fc.Arbitrary<CommitHistory>;
@@ -56,6 +57,11 @@ describe('a cluster with the in-sync set', { timeout: 120_000 * times }, () => {
     ['5 hosts', comingsAndGoings({ count: 5 }), 15],
     ['5 hosts, two of which are lost in one failover', twoLosses({}, fc.nat(16_000), fc.constant(0)), 15],
     ['5 hosts whose successor is lost around its first write', lostSuccessors({ elects: 'first' }), 15],
+    [
+      'the same with PostgreSQL',
+      twoLosses(postgresql, fc.integer({ min: 5_000, max: 10_000 }), fc.constant(0)),
+      6,
+    ],
     ['7 hosts', comingsAndGoings({ count: 7, elects: 'first' }), 6],
     ['3 hosts of two releases', comingsAndGoings({ count: 3 }, releases), 20],
     ['5 hosts of two releases', comingsAndGoings({ count: 5, elects: 'first' }, releases), 10],
@@ -69,6 +75,34 @@ describe('a cluster with the in-sync set', { timeout: 120_000 * times }, () => {
         expect([world.violations, world.books.lost]).toEqual([[], []]);
         expect(commitMs).toBeDefined();
       });
+    },
+  );
+
+  it.each([
+    ['MariaDB', { dialect: 'mariadb', elects: 'backstop' }, [400, 1_000]],
+    ['PostgreSQL', postgresql, [1_600, 2_400]],
+  ] as const)(
+    'of five %s hosts goes on when a successor is lost just after its claim',
+    (_, server, delays) => {
+      const setting = {
+        count: 5,
+        spares: 0,
+        seed: 1,
+        durability: 'lossless',
+        picks: 'executed',
+        roleStore: 'ssm',
+      } as const;
+      const loss = { kind: 'host loses power', who: 0, other: 0, after: 0 } as const;
+      for (const delay of delays) {
+        const events = [{ ...loss, kind: 'Orchestrator does nothing' }, loss] as const;
+        const world = play({ ...setting, ...server, events }, undefined, calm);
+        const holder = () =>
+          world.members.findIndex(({ id }) => id === world.store.record.writers.at(-1)?.holder.instance);
+        while (holder() === 0 && world.now < 60_000) world.run(200);
+        world.run(delay);
+        befall(world, { ...loss, who: holder() });
+        expect([commitsAgain(world, 25_000), world.violations, world.books.lost]).toEqual([true, [], []]);
+      }
     },
   );
 

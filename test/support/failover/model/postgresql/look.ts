@@ -82,6 +82,7 @@ const factsOf = (world: PostgresqlWorld, node: Node, seen: RoleInput): Facts => 
     ...sample,
     ...{ at, roles, members, peers, peersAsked: at.mono },
     ...(claimed && { claimed }),
+    ...(seen.firstClaim && { firstClaim: seen.firstClaim }),
     ...(promotion && { promotion }),
     ...(switchover && { switchover }),
     identity: known({ ...self, hostname: node.id, tags: {} }, at),
