@@ -1,9 +1,9 @@
 /**
- * `faults [--count N] [--only TEXT] [--standing TEXT] [--hosts N]`: one cluster under load goes through random faults, a third of them
+ * `faults [--count N] [--minutes N] [--only TEXT] [--standing TEXT] [--hosts N]`: one cluster under load goes through random faults, a third of them
  * with a second one during the repair. The clients' ledger checks each round, and no operator helps. With `--only`, the first fault
  * of each round has TEXT in its name. Half of the rounds have a standing trouble instead of a second fault; with `--standing` all have
  * one with TEXT in its name, or `any`.
- * Backups run meanwhile, and the ledger also checks restores at the end.
+ * No round begins after `--minutes`. Backups run meanwhile, and the ledger also checks restores at the end.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Chance, chanceOf } from '../../test/support/failover/model/chance.ts';
@@ -22,7 +22,7 @@ import { optionsOf, sharedUsage, untilClusterReady, yamlOf } from './options.ts'
 import { backUp, backupTarget, checkRestores, withBackups } from './restored-ledger.ts';
 import { standingTroubles } from './standing-troubles.ts';
 
-const usage = `usage: npm run soak -- faults [--count N] [--only TEXT] [--standing TEXT|any] [--hosts N] ${sharedUsage}`;
+const usage = `usage: npm run soak -- faults [--count N] [--minutes N] [--only TEXT] [--standing TEXT|any] [--hosts N] ${sharedUsage}`;
 
 /** A fault that has lasted this long without a commit ends: the cluster may be unable to do without that host, ms. */
 const longestMs = 30_000;
@@ -43,7 +43,6 @@ interface Strike {
   readonly afterMs: number;
 }
 
-/** The first fault is mostly the primary's. The second hits another host. */
 const pick = <T>(chance: Chance, among: readonly T[]): T =>
   among[Math.floor(chance.number(among.length))] as T;
 
@@ -210,9 +209,16 @@ const tableOf = (rounds: readonly Round[]): string =>
 
 /** Ends at the first round that fails. Its seed and number play it again, though not with the same timing. */
 export const playFaults = async (args: readonly string[]): Promise<boolean> => {
-  const options = optionsOf(args, { count: '100', only: '', standing: '', hosts: '3' }, usage);
+  const options = optionsOf(
+    args,
+    { count: '100', minutes: 'Infinity', only: '', standing: '', hosts: '3' },
+    usage,
+  );
   const [{ seed, byAgents, only }, count] = [options, Number(options.count)];
   if (!(count >= 1)) throw new Error(`--count ${options.count}: must be at least 1; ${usage}`);
+  const end = Date.now() + Number(options.minutes) * 60_000;
+  if (!(Number(options.minutes) > 0))
+    throw new Error(`--minutes ${options.minutes}: not a number above 0; ${usage}`);
   if (!['3', '5', '7'].includes(options.hosts))
     throw new Error(`--hosts ${options.hosts}: must be 3, 5 or 7; ${usage}`);
   const applies = ({ needsOrchestrator }: Fault): boolean => !(byAgents && needsOrchestrator);
@@ -247,8 +253,8 @@ export const playFaults = async (args: readonly string[]): Promise<boolean> => {
     await cluster.bed.bootAll();
     await untilClusterReady(cluster, options);
     await backUp(cluster);
-    while (rounds.length < count)
-      rounds.push(await playRound(cluster, chance, { kinds, byAgents }, rounds.length + 1));
+    do rounds.push(await playRound(cluster, chance, { kinds, byAgents }, rounds.length + 1));
+    while (rounds.length < count && Date.now() < end);
     await checkRestores(
       cluster,
       rounds.flatMap(({ rows }) => rows),

@@ -62,6 +62,6 @@ export const clusterOf = (
   });
 
 export const untilClusterReady = async (cluster: Cluster, { byAgents }: Shared): Promise<void> => {
-  await untilConverged(cluster.hosts);
+  await untilConverged(cluster.hosts, 360_000);
   if (!byAgents) await untilTopologyIs(cluster, await primaryHostOf(cluster.hosts));
 };
