@@ -6,6 +6,7 @@
  * No round begins after `--minutes`. Backups run meanwhile, and the ledger also checks restores at the end.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Overview } from '../../src/model/overview.ts';
 import { type Chance, chanceOf } from '../../test/support/failover/model/chance.ts';
 import type { Host } from '../bed/index.ts';
 import { machineLine } from '../bench/machine.ts';
@@ -65,10 +66,13 @@ const draw = (chance: Chance, kinds: Kinds, hosts: readonly Host[], primary: Hos
 /** How long a standing trouble lasts before the fault, ms. */
 const standingMs = 20_000;
 
-/** Whether status says that the loss of the primary would be survived; undefined if it does not know. */
+/** Prints and returns whether status says that the loss of the primary would be survived; undefined if it does not know. */
 const forecastOf = async (primary: Host): Promise<boolean | undefined> => {
   const { stdout } = await agent(primary, 'status', '--format', 'json');
-  return JSON.parse(stdout).cluster.survives;
+  const { survives, sentence }: Overview = JSON.parse(stdout).cluster;
+  const foretold = survives === undefined ? `nothing (${sentence})` : survives ? 'survival' : 'an outage';
+  process.stdout.write(`foretold ${foretold}, `);
+  return survives;
 };
 
 const strike = async (
@@ -150,9 +154,6 @@ export const playRound = async (
   const endTrouble = troubled && (await trouble.begin(cluster, troubled));
   if (trouble !== undefined) await sleep(standingMs);
   const forecast = await forecastOf(load.writer);
-  process.stdout.write(
-    `foretold ${forecast === undefined ? 'nothing' : forecast ? 'survival' : 'an outage'}, `,
-  );
   const isForetold = strikes.length === 1 && strikes[0]?.fault.isLoss && strikes[0].host === load.writer;
   try {
     await Promise.all(
