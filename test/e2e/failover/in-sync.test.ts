@@ -92,6 +92,12 @@ describe.each([
       await expect.poll(isTrying, patiently).toBe(true);
       expect(await countOn(primary)).toBe(1);
       await load.untilAcknowledged(Date.now(), [primary]);
+      // A receiver that has never been connected, and has missed the change of its setting.
+      if (server !== 'postgresql')
+        await sql(
+          away,
+          `STOP REPLICA IO_THREAD; START REPLICA IO_THREAD; DO SLEEP(1); SET GLOBAL rpl_semi_sync_${server === 'mysql' ? 'replica' : 'slave'}_enabled = 0`,
+        );
       await away.run(['systemctl', 'start', '--no-block', 'hostkeel']);
       await expect.poll(() => countOn(primary), patiently).toBe(2);
       await untilAnswered(primary, ['status'], 0, 'would be survived.');

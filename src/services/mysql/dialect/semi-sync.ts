@@ -49,8 +49,12 @@ export const stopReceiver = (dialect: DialectName): Text => [`STOP ${words[diale
 
 const threads = {
   mariadb: {
-    receives: "EXISTS (SELECT 1 FROM information_schema.processlist WHERE command = 'Slave_IO')",
-    applies: "EXISTS (SELECT 1 FROM information_schema.processlist WHERE command = 'Slave_SQL')",
+    // A receiver gets its command only with its first connection.
+    receives:
+      "EXISTS (SELECT 1 FROM information_schema.processlist WHERE command = 'Slave_IO' OR state = 'Connecting to master')",
+    // The process list gives a working applier the command `Busy` at times.
+    applies:
+      "EXISTS (SELECT 1 FROM information_schema.global_status WHERE variable_name = 'slaves_running' AND variable_value > 0)",
   },
   mysql: {
     receives:

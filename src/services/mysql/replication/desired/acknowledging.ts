@@ -52,9 +52,10 @@ export const acknowledgeWants = (follow: ReplicaContext): readonly Want[] => {
   const mayRestart =
     replication?.sql === 'running' ||
     (isPrimaryWritable(follow) && (isMuted(input, follow.facts) || (on && isLossless(follow))));
-  const isMute = on && streams && !semiSync.acknowledges && isLossless(follow) && mayRestart;
-  if (semiSync.replica === on && !isMute) return [];
   const restarts = replication !== undefined && replication.io !== 'stopped' && mayRestart;
+  // A receiver keeps the setting with which it started, also while a primary that has locked it out refuses its login.
+  const hasOldSetting = on ? streams && !semiSync.acknowledges : semiSync.acknowledges;
+  if (semiSync.replica === on && !(hasOldSetting && restarts && isLossless(follow))) return [];
   const { name } = dialect;
   const statements = restarts
     ? reconnect(name, acknowledge(name, on), replication.sql !== 'running')

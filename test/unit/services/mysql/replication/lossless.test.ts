@@ -52,7 +52,31 @@ describe('a replica', () => {
     );
   });
 
-  it('does so during a pause too', () => {
+  it.each(['running', 'connecting'] as const)(
+    'that is muted restarts a %s receiver which has missed the setting',
+    (io) => {
+      const set = {
+        number: 1,
+        voters: 1,
+        muted: ['i-2'],
+        unconfirmed: ['i-2'],
+        leaving: [],
+        needs: '',
+        out: [],
+      };
+      const wantsOf = (acknowledges: boolean) =>
+        roleWants(
+          following({ 'mysql.in-sync': ours(set) }, { peers: [by.silent('i-1')] }),
+          replica({ io }, { semiSync: semiSync({ replica: false, acknowledges }) }),
+        );
+      expect(statementsOf(wantsOf(true), 'acknowledge').join(';')).toMatch(
+        /STOP SLAVE IO_THREAD.*_enabled = 0.*START SLAVE IO_THREAD/,
+      );
+      expect(told(wantsOf(false)).join()).not.toContain('acknowledge');
+    },
+  );
+
+  it('acknowledges during a pause too', () => {
     expect(stepOf(roleWants(following(), replica({}, silent)), 'acknowledge').evenPaused).toBe(true);
   });
 
