@@ -6,30 +6,26 @@
  * writable again (the reactivation rule in docs/internals/protocol.md).
  */
 import * as z from 'zod';
-import { isReader } from '../../cluster/readers.ts';
 import type { ProfileInput, ServicePorts } from '../../engine/profile/profile.ts';
 import { messageOf } from '../../lib/message.ts';
 import type { CallContext } from '../../model/call.ts';
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { SwitchoverPlan, TakeoverAnswer } from '../../model/switchover.ts';
-import { leaderPlace, ownPlace, withAcceptedLogin } from './access.ts';
 import {
   type Api,
   ask,
   instancesSchema,
   nodeSchema,
   type Recovery,
-  raftStatusSchema,
   recoveriesSchema,
   requestTo,
   type TopologyInstance,
 } from './api.ts';
 import { isPlain, leaveOutPath } from './desired-call.ts';
-import { apiAuth, pickSecrets } from './desired-files.ts';
-import { observeTls } from './observe-tls.ts';
+import { pickSecrets } from './desired-files.ts';
 import type { OrchestratorOptions } from './options.ts';
-import { raftOfVoters } from './readers.ts';
+import { reachLeader } from './reach-leader.ts';
 import { parseTakeoverAnswer } from './takeover-answer.ts';
 
 const isOf = (
@@ -108,12 +104,13 @@ const move = async (api: Api, cluster: string, plan: SwitchoverPlan): Promise<Ta
 
 /** Never throws. The signal and deadline are those of the whole takeover. */
 export const takeover = async (
-  { service, options, config }: ProfileInput<OrchestratorOptions>,
+  input: ProfileInput<OrchestratorOptions>,
   facts: Facts,
   plan: SwitchoverPlan,
   ports: ServicePorts,
   ctx: CallContext,
 ): Promise<TakeoverAnswer> => {
+  const { service, config } = input;
   const secrets = pickSecrets(lastKnown(facts.secrets)?.value);
   const { name } = config.cluster;
   if (secrets === undefined)
@@ -123,25 +120,7 @@ export const takeover = async (
       kind: 'failed',
       because: `"${name}" or "${plan.to.address}" cannot be used in a path of Orchestrator's API`,
     };
-  const tls = await observeTls(config, facts, ports.files);
-  const client: Api = {
-    http: ports.http,
-    port: options.http_port,
-    auth: apiAuth(secrets),
-    at: facts.at,
-    ctx,
-  };
-  const { answer: raft } = await withAcceptedLogin(
-    { ...client, ...ownPlace(tls) },
-    secrets,
-    ports.files,
-    async (own) =>
-      isReader(config, facts) ? raftOfVoters(service, facts) : ask(own, 'raft-status', raftStatusSchema),
-  );
-  const leader = { ...client, ...leaderPlace(service, facts, { raft, tls }) };
-  const { api, answer: recoveries } = await withAcceptedLogin(leader, secrets, ports.files, (one) =>
-    ask(one, 'audit-recovery', recoveriesSchema),
-  );
+  const { api, recoveries } = await reachLeader(input, facts, secrets, ports, ctx);
   if (recoveries.kind === 'unknown') return { kind: 'failed', because: recoveries.because };
   const node = await ask(api, 'health', nodeSchema);
   const answer = await move(api, name, plan);
