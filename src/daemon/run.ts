@@ -40,6 +40,7 @@ import { beforeShutdown } from './operations/shutdown.ts';
 import { Switchover } from './operations/switchover.ts';
 import { WindowSwitchover } from './operations/switchover-in-window.ts';
 import { TerminationSwitchover } from './operations/switchover-on-termination.ts';
+import { unblockOf } from './operations/unblock.ts';
 import { Upgrade } from './operations/upgrade.ts';
 import { Reloads } from './reloads.ts';
 import { DataSize } from './status/data-size.ts';
@@ -136,7 +137,9 @@ const controlsOf = (
   };
   const services = () => agent.assembled?.services ?? [];
   const cluster = new ClusterPauses({ clock, log, roles, services, control, cycle });
-  return { ...control, switchover, promotion, rebuild, cluster, drill: drillOf({ agent, service, cycle }) };
+  const drill = drillOf({ agent, service, cycle });
+  const unblock = unblockOf({ agent, cycle, log, wakeups }, service);
+  return { ...control, switchover, promotion, rebuild, cluster, drill, unblock };
 };
 
 /** Checks the fencing setup after each non-urgent cycle, so that a replica reports before a failover that it would get no lease. */

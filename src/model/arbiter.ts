@@ -61,3 +61,18 @@ export interface ArbiterView {
   /** Whether recoveries are enabled globally; absent while that is unknown. */
   readonly enabled?: boolean;
 }
+
+export const arbiterActions = ['acknowledge', 'enable-recoveries', 'end-downtime'] as const;
+
+/** An operator's request to end something that keeps the arbiter from a recovery. */
+export interface UnblockRequest {
+  readonly action: (typeof arbiterActions)[number];
+  /** The recovery's UID, or the server's instance id or address. Empty for `enable-recoveries`. */
+  readonly subject: string;
+}
+
+export interface Unblocked {
+  /** False if it was so already. */
+  readonly changed: boolean;
+  readonly sentence: string;
+}

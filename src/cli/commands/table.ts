@@ -112,6 +112,11 @@ export const table: readonly CommandEntry[] = [
     load: () => import('./rebuild.ts'),
   },
   { name: 'drill', summary: 'rehearse a failover, simulated or live', load: () => import('./drill.ts') },
+  {
+    name: 'orchestrator',
+    summary: 'acknowledge a recovery, enable recoveries, or end a downtime',
+    load: () => import('./orchestrator.ts'),
+  },
   { name: 'backup', summary: 'take, list and verify backups', load: () => import('./backup.ts') },
   {
     name: 'restore',

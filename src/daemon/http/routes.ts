@@ -7,6 +7,7 @@ import { isSecureByDefault } from '../../failover/lossless/origin.ts';
 import type { PromotionReport } from '../../failover/promotion/report.ts';
 import type { SwitchoverReport } from '../../failover/switchover/report.ts';
 import { isFields, parseJson } from '../../lib/json.ts';
+import { arbiterActions, type Unblocked, type UnblockRequest } from '../../model/arbiter.ts';
 import type { RemovalRequest } from '../../model/footprint.ts';
 import type { Outcome, Plan } from '../../model/plan.ts';
 import type { PromotionRequest } from '../../model/promotion.ts';
@@ -114,6 +115,7 @@ export interface Control {
   readonly promotion: PromotionControl;
   readonly rebuild: RebuildControl;
   drill(of: DrillRequest): Promise<DrillReport>;
+  unblock(request: UnblockRequest): Promise<Unblocked>;
   readonly cluster: ClusterPauseControl;
   plan(of: PlanRequest, signal: AbortSignal): Promise<Plan>;
   cycle(): Promise<Snapshot>;
@@ -204,6 +206,15 @@ const pauseRoutes = (control: Control): Routes['get'] => {
   };
 };
 
+const unblockRoute = (control: Control): Routes['get'] => ({
+  '/unblock': async ({ query }) => {
+    const action = arbiterActions.find((one) => one === query.get('action'));
+    if (action === undefined)
+      return json(400, { error: `the action is one of ${arbiterActions.join(', ')}` });
+    return controlAnswer(() => control.unblock({ action, subject: query.get('subject') ?? '' }));
+  },
+});
+
 /** Reports a cycle. The stages come from its last pass; `changed` covers all its passes. */
 const cycleReport = (snapshot: Snapshot, view: View) => ({
   ...statusReport(snapshot, view.refused(), view.image()),
@@ -260,6 +271,7 @@ export const controlRoutes = (view: View, control: Control): Routes => ({
     '/cycle-of': ({ query }) =>
       controlAnswer(() => control.cycleOf({ only: query.getAll('only'), from: query.getAll('from') })),
     ...pauseRoutes(control),
+    ...unblockRoute(control),
     ...removalRoute(control.remove),
     '/cluster-resume': ({ query }) =>
       controlAnswer(() => control.cluster.resume(query.get('by') ?? 'somebody')),

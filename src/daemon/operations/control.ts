@@ -63,7 +63,7 @@ export const controlOf = ({
   state,
   agent,
   version,
-}: ControlDeps): Omit<Control, 'switchover' | 'promotion' | 'rebuild' | 'cluster' | 'drill'> => ({
+}: ControlDeps): Omit<Control, 'switchover' | 'promotion' | 'rebuild' | 'cluster' | 'drill' | 'unblock'> => ({
   async plan(of, signal): Promise<Plan> {
     if (of.version !== version || of.digest !== agent.digest) throw outdatedDaemon();
     // The digest does not cover the files of tasks, which this process reads only at a reload.
@@ -154,6 +154,8 @@ export const withClusterCommands = (
         ...(to === undefined ? {} : { to: hosts.instanceOf(to) }),
       }),
     ),
+    unblock: async ({ action, subject }) =>
+      control.unblock({ action, subject: action === 'end-downtime' ? hosts.instanceOf(subject) : subject }),
     drain: only('drain', (record) => control.drain(record)),
   };
 };

@@ -5,7 +5,7 @@
 import type { Coordination } from '../../cluster/restarts/governor.ts';
 import type { ProfileSchema } from '../../config/profiles.ts';
 import { profileOf } from '../../config/profiles.ts';
-import type { ArbiterView } from '../../model/arbiter.ts';
+import type { ArbiterView, Unblocked, UnblockRequest } from '../../model/arbiter.ts';
 import type { BackupSettings } from '../../model/backup.ts';
 import type { CallContext } from '../../model/call.ts';
 import type { AgentConfig } from '../../model/config.ts';
@@ -77,6 +77,13 @@ export interface BoundService {
     ports: ServicePorts,
     ctx: CallContext,
   ): Promise<TakeoverAnswer> | undefined;
+  /** Ends something that keeps the arbiter from a recovery. Undefined unless the service is an arbiter. */
+  unblock(
+    facts: Facts,
+    request: UnblockRequest,
+    ports: ServicePorts,
+    ctx: CallContext,
+  ): Promise<Unblocked> | undefined;
   /** Decides whether an operator may promote this host. Undefined if the service has no primary. */
   decidePromotion(facts: Facts, request: PromotionRequest): PromotionDecision | undefined;
   /** Decides whether this host may be rebuilt, and reports a rebuild's progress. Undefined if the service has no primary. */
@@ -159,6 +166,7 @@ const bindOperations = <Options, Observed>(
     isDrained: (facts) => profile.data?.isDrained?.(at(facts), facts, own(facts)) ?? true,
     recovers: (facts) => profile.data?.recovers?.(at(facts), facts, own(facts)),
     switchOver: (facts, plan, ports, ctx) => profile.arbiter?.switchOver(at(facts), facts, plan, ports, ctx),
+    unblock: (facts, request, ports, ctx) => profile.arbiter?.unblock(at(facts), facts, request, ports, ctx),
     decidePromotion: (facts, request) =>
       profile.primary?.decidePromotion(at(facts), facts, own(facts), request),
     assessRebuild: (facts) => profile.primary?.assessRebuild(at(facts), facts, own(facts)),

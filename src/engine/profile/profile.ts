@@ -7,7 +7,7 @@
 import type { z } from 'zod';
 import type { Coordination } from '../../cluster/restarts/governor.ts';
 import type { Templating } from '../../config/profiles.ts';
-import type { ArbiterView } from '../../model/arbiter.ts';
+import type { ArbiterView, Unblocked, UnblockRequest } from '../../model/arbiter.ts';
 import type { BackupSettings } from '../../model/backup.ts';
 import type { CallContext } from '../../model/call.ts';
 import type { AgentConfig } from '../../model/config.ts';
@@ -173,8 +173,8 @@ export interface ArbiterOperations<Options, Observed> {
   /** Checks whether the arbiter on this host has stopped listening. Called at each `agent status`, so it must be cheap. */
   readonly isDown?: (input: ProfileInput<Options>, ports: ServicePorts, ctx: CallContext) => Promise<boolean>;
   /**
-   * Performs a switchover that an operator ordered; nothing else may call it. It is the only I/O in a profile that changes
-   * anything, and lasts as long as the switchover. Never throws.
+   * Performs a switchover that an operator ordered; nothing else may call it. Only this and `unblock` change anything from
+   * within a profile. It lasts as long as the switchover. Never throws.
    */
   readonly switchOver: (
     input: ProfileInput<Options>,
@@ -183,6 +183,14 @@ export interface ArbiterOperations<Options, Observed> {
     ports: ServicePorts,
     ctx: CallContext,
   ) => Promise<TakeoverAnswer>;
+  /** Carries out an operator's request; nothing else may call it. Throws OperatorError if it is refused or has no effect. */
+  readonly unblock: (
+    input: ProfileInput<Options>,
+    facts: Facts,
+    request: UnblockRequest,
+    ports: ServicePorts,
+    ctx: CallContext,
+  ) => Promise<Unblocked>;
   /** Returns the settings that `agent drill` needs. */
   readonly drillSettings: PureOperation<Options, Observed, DrillSettings>;
 }

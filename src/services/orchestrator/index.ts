@@ -19,6 +19,7 @@ import { type OrchestratorOptions, optionsSchema } from './options.ts';
 import { ownOrphans } from './orphans.ts';
 import { paths } from './paths.ts';
 import { takeover } from './takeover.ts';
+import { unblock } from './unblock.ts';
 import { contradictions, patternProblems } from './validate.ts';
 
 /** The state of raft as this host sees it, for the other agents. No secrets. */
@@ -82,5 +83,5 @@ export const orchestratorProfile: Profile<OrchestratorOptions, Observed> = {
     package: ({ options }) => packageWant(options),
   },
   leader: { findCoordinator: coordination },
-  arbiter: { viewCluster: arbiter, isDown, switchOver: takeover, drillSettings: drill },
+  arbiter: { viewCluster: arbiter, isDown, switchOver: takeover, unblock, drillSettings: drill },
 };

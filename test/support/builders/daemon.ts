@@ -32,6 +32,7 @@ export const boundService = (name: string, over: Partial<BoundService> = {}): Bo
   isDrained: () => true,
   recovers: () => undefined,
   switchOver: () => undefined,
+  unblock: () => undefined,
   serverToGuard: () => undefined,
   isWritable: async () => undefined,
   decidePromotion: () => undefined,

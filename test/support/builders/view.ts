@@ -111,6 +111,10 @@ export const controlSample = (over: Partial<Control> = {}): ToldControl => {
         return clusterPauseReport(undefined, undefined);
       },
     },
+    unblock: async (request) => {
+      calls.push(['unblock', JSON.stringify(request)]);
+      return { changed: true, sentence: 'it is done' };
+    },
     drill: async (of) => {
       calls.push(['drill', JSON.stringify(of)]);
       return drillReport({ kind: 'refuse', reasons: [] });
