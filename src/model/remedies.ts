@@ -30,3 +30,20 @@ export const endLag =
 
 /** Unlike `systemctl reload`, it leaves a unit that still starts as it is, so units ordered after it go on waiting. */
 export const reloadAgent = 'systemctl kill --kill-who=main --signal=HUP hostkeel';
+
+/** For a reading that has failed without a remedy of its own. */
+export const restoreAccess = "restore this host's access to it; the agent keeps trying";
+
+export const rejoinRaft = 'systemctl restart orchestrator # unless an election ends this within seconds';
+
+export const acknowledgeRecovery = (uid: string): string => `agent orchestrator acknowledge ${uid}`;
+
+/** For a recovery that has not ended, or whose successor has not claimed. */
+export const settleRecovery = (uid: string): string =>
+  `${acknowledgeRecovery(uid)} # only if it is stuck; it normally settles within a minute`;
+
+/** During a pause of the cluster, the agents would disable them again. */
+export const enableRecoveries = (isPaused: boolean): string =>
+  isPaused ? 'agent resume --cluster' : 'agent orchestrator enable-recoveries';
+
+export const endDowntime = (host: string): string => `agent orchestrator end-downtime ${host}`;

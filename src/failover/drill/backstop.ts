@@ -1,6 +1,8 @@
 /** The view of a cluster whose Orchestrator could not replace the primary, so that the agents would elect. Pure. */
+
 import type { Block } from '../../model/drill.ts';
 import { known } from '../../model/reading.ts';
+import { rejoinRaft } from '../../model/remedies.ts';
 import { serverReport, serviceOf } from '../role/server-report.ts';
 import { switchoverSnapshotOf } from '../switchover/decide.ts';
 import {
@@ -36,7 +38,7 @@ export const lossSnapshotOf = (input: SwitchoverInput, down?: Block): SnapshotOr
   if (arbiter?.kind === 'unknown') {
     const unreachable = {
       because: `Orchestrator: ${arbiter.because}`,
-      remedy: 'systemctl restart orchestrator # unless an election ends this within seconds',
+      remedy: rejoinRaft,
     };
     return byAgents(input, service, { reason: down ?? unreachable });
   }

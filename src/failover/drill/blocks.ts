@@ -1,9 +1,11 @@
 /** Finds the current problems that would keep any successor from becoming writable. Pure. */
 
 import { nameOfVoter, quorumOf } from '../../cluster/members/digest.ts';
+import { clusterPause } from '../../cluster/pause.ts';
 import { raftReport } from '../../cluster/reports/raft.ts';
 import type { Block, DrillSettings } from '../../model/drill.ts';
 import { lastKnown } from '../../model/reading.ts';
+import { enableRecoveries, endDowntime, restoreAccess } from '../../model/remedies.ts';
 import type { Voter } from '../../model/roles.ts';
 import type { Objection } from '../../model/switchover.ts';
 import { moving } from '../switchover/decide.ts';
@@ -50,9 +52,10 @@ const withoutBallots = (
   }));
 };
 
-export const noCandidate = ({ list, writer, byAgents }: SwitchoverSnapshot): Block => ({
-  because: `${byAgents ? 'the agents' : 'Orchestrator'} would find no replica to promote`,
-  remedy: 'make sure that a voter replicates from the primary: agent peers',
+/** `first`: why one of the replicas is excluded. One candidate is enough. */
+export const noCandidate = ({ list, writer, byAgents }: SwitchoverSnapshot, first?: Objection): Block => ({
+  because: `${byAgents ? 'the agents' : 'Orchestrator'} would find no replica to promote${first ? `; ${first.because}` : ''}`,
+  remedy: first?.remedy ?? 'make sure that a voter replicates from the primary',
   part: 'servers',
   instances: list.members.map(({ instance }) => instance).filter((id) => id !== writer.instance),
 });
@@ -72,16 +75,22 @@ export const withoutArbiter = (snapshot: SwitchoverSnapshot): Block | undefined 
   return withoutRaft(snapshot, answering)[0] ?? (isKnown ? undefined : unknownPrimary(snapshot));
 };
 
+/** The election remembers only the words of a ban. */
+const liftBan = (ban: string, primary: Voter): string => {
+  if (ban.includes('downtime')) return endDowntime(primary.address);
+  return ban.includes('disabled') ? enableRecoveries(false) : 'change that option';
+};
+
 /**
  * An operator's ban on recoveries, which the agents obey even while Orchestrator is unreachable. A pause is reported separately.
  */
-const forbidden = ({ facts, view }: DrillSnapshot): readonly Objection[] =>
+const forbidden = ({ facts, view, writer }: DrillSnapshot): readonly Objection[] =>
   facts.election?.forbidden === undefined || view.enabled === false
     ? []
     : [
         {
           because: `the agents would not elect a primary: ${facts.election.forbidden}`,
-          remedy: 'undo that in Orchestrator; if it is down, start it first',
+          remedy: `${liftBan(facts.election.forbidden, writer)} # if Orchestrator is down, start it first`,
         },
       ];
 
@@ -98,7 +107,7 @@ const unrecovered = (
     return [
       {
         because: `Orchestrator has ${name} in downtime, so it would not recover that server`,
-        remedy: "end the downtime with Orchestrator's API: /api/end-downtime/HOST/PORT",
+        remedy: endDowntime(snapshot.writer.address),
       },
     ];
   const option = settings?.(snapshot.writer.address);
@@ -129,7 +138,7 @@ export const blocksOf = (
       ? [
           {
             because: `the role store does not answer (${roles.because}): no successor can claim an epoch`,
-            remedy: 'agent doctor says why',
+            remedy: roles.remedy ?? restoreAccess,
             part: 'store' as const,
           },
         ]
@@ -140,7 +149,7 @@ export const blocksOf = (
             because: snapshot.byAgents
               ? 'the cluster is paused'
               : "Orchestrator's recoveries are disabled for all clusters",
-            remedy: `agent resume --cluster${snapshot.byAgents ? '' : ', or enable-global-recoveries in Orchestrator'}`,
+            remedy: enableRecoveries(snapshot.byAgents || clusterPause(roles, facts.at) !== undefined),
             part: 'recoveries' as const,
           },
         ]
@@ -150,7 +159,7 @@ export const blocksOf = (
       : [
           {
             because: `only ${answering.length} of ${list.members.length} voters' agents would still answer, ${needed} are needed`,
-            remedy: 'start the other agents: agent peers',
+            remedy: 'systemctl start --no-block hostkeel # on the voters that do not answer',
             part: 'agents' as const,
             instances: rest.map(({ instance }) => instance),
           },

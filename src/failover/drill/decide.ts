@@ -127,9 +127,9 @@ export const outlookOf = (input: Omit<DrillInput, 'graceful' | 'veto'>, down?: B
   const snapshot = lossSnapshotOf({ ...input, facts: remembering(input.facts) }, down);
   if ('kind' in snapshot)
     return { kind: 'unknown', reasons: snapshot.kind === 'refuse' ? snapshot.reasons : [snapshot] };
-  const { possible } = successorsOf(snapshot, input.settings);
+  const { possible, excluded } = successorsOf(snapshot, input.settings);
   const unproved = withoutWitnesses(snapshot);
-  const noSuccessor = possible.length === 0 ? [noCandidate(snapshot)] : [];
+  const noSuccessor = possible.length === 0 ? [noCandidate(snapshot, excluded[0])] : [];
   return {
     kind: 'seen',
     successors: possible,

@@ -1,7 +1,9 @@
 /** Which replicas Orchestrator may promote when the primary is lost, and what is wrong with any of them. Pure. */
+
 import { nameOfVoter } from '../../cluster/members/digest.ts';
 import type { DrillSettings } from '../../model/drill.ts';
 import { lastKnown } from '../../model/reading.ts';
+import { endDowntime, endLag, runCycle } from '../../model/remedies.ts';
 import type { Voter } from '../../model/roles.ts';
 import type { Objection } from '../../model/switchover.ts';
 import { successorLagSeconds } from '../role/voters.ts';
@@ -16,27 +18,37 @@ export interface Successors {
   readonly concerns: readonly Objection[];
 }
 
+type Unfit = readonly [because: string, remedy: string];
+
 /** Why Orchestrator cannot promote this voter; undefined if it can. */
-const unfit = (snapshot: SwitchoverSnapshot, voter: Voter, barred: readonly string[]): string | undefined => {
+const unfit = (snapshot: SwitchoverSnapshot, voter: Voter, barred: readonly string[]): Unfit | undefined => {
   const { statuses, writer, facts } = snapshot;
   const member = lastKnown(facts.members)?.value.members.find(({ id }) => id === voter.instance);
   const status = statuses.get(voter.instance);
   const seen = seenAt(snapshot, voter.address);
+  const there = (command: string): string => `on ${voter.instance}: ${command}`;
   if (member?.lifecycle === 'leaving' || member?.lifecycle === 'gone')
-    return `the cloud reports it as ${member.lifecycle}`;
+    return [`the cloud reports it as ${member.lifecycle}`, 'wait until the group has replaced it'];
   if (status === undefined)
-    return 'its agent does not answer, so it could not become writable and is not promoted';
-  if (status.paused === true) return 'its agent is paused, so it is not promoted';
+    return [
+      'its agent does not answer, so it could not become writable and is not promoted',
+      there('systemctl start --no-block hostkeel'),
+    ];
+  if (status.paused === true) return ['its agent is paused, so it is not promoted', there('agent resume')];
   const { passive } = publishedOf(snapshot, voter.instance);
-  if (passive !== undefined) return passive;
+  if (passive !== undefined) return [passive, 'agent upgrade --finish # or --rollback'];
   if (barred.includes(voter.address))
-    return 'it is registered must_not at Orchestrator, or a filter names it';
-  if (snapshot.byAgents) return seen?.alive === true ? undefined : 'its server does not answer';
-  if (seen?.alive !== true) return 'Orchestrator does not see it alive';
-  if (seen.downtimed) return 'Orchestrator has it in downtime';
+    return [
+      'it is registered must_not at Orchestrator, or a filter names it',
+      'change the promotion rule or filter that names it; the agents lift their own ban once it is healthy',
+    ];
+  if (snapshot.byAgents)
+    return seen?.alive === true ? undefined : ['its server does not answer', there(runCycle)];
+  if (seen?.alive !== true) return ['Orchestrator does not see it alive', there(runCycle)];
+  if (seen.downtimed) return ['Orchestrator has it in downtime', endDowntime(voter.address)];
   return seen.master?.host === writer.address
     ? undefined
-    : `Orchestrator does not see it replicate from ${nameOfVoter(writer)}`;
+    : [`Orchestrator does not see it replicate from ${nameOfVoter(writer)}`, there(runCycle)];
 };
 
 const objection = (voter: Voter, because: string, remedy: string): Objection => ({
@@ -51,9 +63,7 @@ const concernsOf = (snapshot: SwitchoverSnapshot, voter: Voter): readonly Object
   const { lagSeconds } = publishedOf(snapshot, voter.instance);
   if (lagSeconds === undefined || lagSeconds > successorLagSeconds) {
     const lag = lagSeconds === undefined ? 'an unknown time' : `${lagSeconds} s`;
-    return [
-      objection(voter, `it is ${lag} behind, and must catch up first`, 'check its replication: agent status'),
-    ];
+    return [objection(voter, `it is ${lag} behind, and must catch up first`, endLag)];
   }
   const status = snapshot.statuses.get(voter.instance);
   return status?.governor?.well === false
@@ -69,17 +79,18 @@ export const successorsOf = (snapshot: SwitchoverSnapshot, settings: DrillSettin
   const lacksOf = ({ instance }: Voter) => publishedOf(snapshot, instance).lacks;
   if (others.some((voter) => why.get(voter) === undefined && lacksOf(voter).length === 0))
     for (const voter of others.filter((one) => lacksOf(one).length > 0))
-      why.set(voter, why.get(voter) ?? `it lacks ${lacksOf(voter).join(', ')}`);
+      why.set(
+        voter,
+        why.get(voter) ?? [`it lacks ${lacksOf(voter).join(', ')}`, 'give that host what it lacks'],
+      );
   const possible = others
     .filter((voter) => why.get(voter) === undefined)
     .toSorted((a, b) => {
       const [left, right] = [lag(a), lag(b)];
       return left === right ? (a.instance < b.instance ? -1 : 1) : left - right;
     });
-  const excluded = [...why].flatMap(([voter, because]) =>
-    because === undefined
-      ? []
-      : [objection(voter, because, 'fix that; agent status shows the state of each host')],
+  const excluded = [...why].flatMap(([voter, found]) =>
+    found === undefined ? [] : [objection(voter, ...found)],
   );
   return {
     possible,

@@ -3,7 +3,7 @@
 import { nameOfVoter, quorumOf } from '../../cluster/members/digest.ts';
 import type { SeenRecovery } from '../../model/arbiter.ts';
 import type { Lacked } from '../../model/promotion.ts';
-import { docPage } from '../../model/remedies.ts';
+import { acknowledgeRecovery, docPage, settleRecovery } from '../../model/remedies.ts';
 import type { Voter } from '../../model/roles.ts';
 import type { Objection } from '../../model/switchover.ts';
 import { isHere, nameAt } from '../role/address.ts';
@@ -103,8 +103,7 @@ const ofRecovery = ({ input, entry }: PromotionSnapshot, recovery: SeenRecovery)
   return [
     {
       because: `recovery ${uid} of ${nameAt(input, failed.host)} names ${nameAt(input, successor.host)}`,
-      remedy:
-        'wait until that successor is writable; if it never will be, acknowledge the recovery in Orchestrator',
+      remedy: `${acknowledgeRecovery(uid)} # only if that successor will never be writable`,
     },
   ];
 };
@@ -136,7 +135,7 @@ export const recoveries = (snapshot: PromotionSnapshot): readonly Objection[] =>
     return [
       {
         because: `recovery ${running.uid} of ${nameAt(input, running.failed.host)} is running`,
-        remedy: 'wait until it has ended, or acknowledge it in Orchestrator if it is stuck',
+        remedy: settleRecovery(running.uid),
       },
     ];
   const current = currentRecovery(input, record, arbiter.value);

@@ -2,7 +2,9 @@
  * Checks that no recovery in Orchestrator stands in the way of making this server writable (the activation rule in
  * docs/internals/protocol.md). Pure.
  */
+
 import type { ArbiterView, SeenRecovery } from '../../model/arbiter.ts';
+import { acknowledgeRecovery } from '../../model/remedies.ts';
 import type { ClaimEntry, RoleRecord, VotersEntry } from '../../model/roles.ts';
 import { isHere, nameAt } from './address.ts';
 import { isRunning, movingRecoveries, successorOf, unsettled } from './evidence.ts';
@@ -60,7 +62,7 @@ const byView = (input: RoleInput, record: RoleRecord, view: ArbiterView): WaitDe
     return wait(
       `recovery ${uid} ends`,
       [view.leader],
-      `the recovery of ${nameAt(input, failed.host)} has not ended; if it is stuck, acknowledge it in Orchestrator`,
+      `the recovery of ${nameAt(input, failed.host)} has not ended; if it is stuck: ${acknowledgeRecovery(uid)}`,
     );
   }
   const rival = rivalOf(input, record, view);
@@ -79,7 +81,7 @@ const byView = (input: RoleInput, record: RoleRecord, view: ArbiterView): WaitDe
   return wait(
     `${nameAt(input, successor.host)} claims the next epoch`,
     [nameAt(input, successor.host)],
-    `recovery ${rival.uid} names that host and is newer than the epoch; if the recovery is obsolete, acknowledge it in Orchestrator`,
+    `recovery ${rival.uid} names that host and is newer than the epoch; if the recovery is obsolete: ${acknowledgeRecovery(rival.uid)}`,
   );
 };
 

@@ -7,6 +7,7 @@ import { whyUnreadable } from '../../cluster/record/unreadable.ts';
 import { raftReport } from '../../cluster/reports/raft.ts';
 import { newestVoters } from '../../cluster/voters/listed.ts';
 import { known, lastKnown } from '../../model/reading.ts';
+import { rejoinRaft, restoreAccess, settleRecovery } from '../../model/remedies.ts';
 import type { RoleRecord, Voter } from '../../model/roles.ts';
 import type { Objection, Place, SwitchoverDecision } from '../../model/switchover.ts';
 import { isRunning, successorOf, unsettled } from '../role/evidence.ts';
@@ -37,7 +38,8 @@ export const switchoverSnapshotOf = (
 ): SwitchoverSnapshot | Exclude<SwitchoverDecision, { readonly kind: 'plan' }> => {
   const { facts, own, errant, target } = input;
   const { roles, arbiter } = facts;
-  if (roles.kind === 'unknown') return unknown(`the role store: ${roles.because}`, 'agent doctor says why');
+  if (roles.kind === 'unknown')
+    return unknown(`the role store: ${roles.because}`, roles.remedy ?? restoreAccess);
   if (roles.value.foreign.length > 0) {
     const { because, remedy } = whyUnreadable(roles.value);
     return unknown(because, remedy);
@@ -51,8 +53,7 @@ export const switchoverSnapshotOf = (
       because: 'this host does not run a server and an Orchestrator',
       remedy: 'run it on a host that runs both, or set failover: agents in the options of mysql',
     });
-  if (arbiter?.kind === 'unknown')
-    return unknown(`Orchestrator: ${arbiter.because}`, 'agent check on this host says what is wrong');
+  if (arbiter?.kind === 'unknown') return unknown(`Orchestrator: ${arbiter.because}`, rejoinRaft);
   const list = newestVoters(roles.value);
   const top = highestClaim(roles.value);
   const writer = list?.members.find((voter) => voter.instance === top?.holder.instance);
@@ -146,7 +147,7 @@ export const moving = (
     : [
         {
           because: `recovery ${busy.uid} of ${busy.failed.host} is not settled`,
-          remedy: 'wait until it is settled, or acknowledge it in Orchestrator if it is stuck',
+          remedy: settleRecovery(busy.uid),
         },
       ];
 };

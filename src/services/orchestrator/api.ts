@@ -57,6 +57,8 @@ const endSchema = z.string().transform((stamp) => (/^000[01]-/.test(stamp) ? '' 
 
 export const recoveriesSchema = listOf(
   z.object({
+    /** Differs between the nodes. A blocked recovery names its blocker by it. */
+    Id: z.number().optional(),
     UID: z.string(),
     AnalysisEntry: z.object({
       AnalyzedInstanceKey: instanceKey,

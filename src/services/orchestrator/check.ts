@@ -71,7 +71,7 @@ export const evaluateAll = (
     checkEnabled(observed.recoveriesEnabled, pause && describeClusterPause(pause)),
     checkActive(recoveries),
     checkLast(recoveries, observed.instances),
-    checkBlocked(observed.blocked),
+    checkBlocked(observed.blocked, lastKnown(observed.recoveries)?.value),
     checkVersion(observed.version),
     ...securityVerdicts(observed, base.at.wall),
   ];

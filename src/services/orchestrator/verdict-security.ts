@@ -22,7 +22,11 @@ const seeFirewall = (firewall: Firewall) => {
     );
   return firewall.kind === 'wanted' && !firewall.isOpen
     ? say('pass', 'closed to other users', 'the agent could not connect to it')
-    : warn('not guarded', `${open}: the rules are not loaded`, `journalctl -u ${firewallPaths.unit}`);
+    : warn(
+        'not guarded',
+        `${open}: the rules are not loaded`,
+        `systemctl restart --no-block ${firewallPaths.unit} # the agent tries that every minute`,
+      );
 };
 
 const checkRaftPort = (firewall: Firewall): Evaluated => ({

@@ -3,6 +3,7 @@
 import { nameOf, quorumOf } from '../../cluster/members/digest.ts';
 import type { Member } from '../../model/membership.ts';
 import { known, type Reading, unknown } from '../../model/reading.ts';
+import { acknowledgeRecovery, enableRecoveries, runCycle, settleRecovery } from '../../model/remedies.ts';
 import type { VotersEntry } from '../../model/roles.ts';
 import type { Outcome, Verdict } from '../../model/verdict.ts';
 import type { BlockedRecovery, RaftStatus, Recovery, TopologyInstance } from './api.ts';
@@ -12,7 +13,7 @@ import { isSeenSince } from './stamps.ts';
 
 type Question = Pick<Verdict, 'check' | 'level' | 'expected' | 'doesNotProve'>;
 
-type Evaluation = Pick<Verdict, 'outcome' | 'found' | 'because'>;
+type Evaluation = Pick<Verdict, 'outcome' | 'found' | 'because' | 'remedy'>;
 
 export type Evaluated = Omit<Verdict, 'service' | 'durationMs'>;
 
@@ -32,10 +33,11 @@ export const both = <A, B>(a: Reading<A>, b: Reading<B>): Reading<readonly [A, B
   return b.kind === 'unknown' ? unknown(b.because) : known([a.value, b.value], b.at);
 };
 
-export const say = (outcome: Outcome, found: string, because: string): Evaluation => ({
+export const say = (outcome: Outcome, found: string, because: string, remedy?: string): Evaluation => ({
   outcome,
   found,
   because,
+  ...(remedy === undefined ? {} : { remedy }),
 });
 
 export const checkProcess = (unit: Observed['unit']): Evaluated =>
@@ -178,11 +180,16 @@ export const checkEnabled = (enabled: Reading<boolean>, pause?: string): Evaluat
     (on) => {
       if (!on) {
         const who = pause ?? 'somebody turned them off';
-        return say('degraded', 'disabled', `${who}; a dead master would not be recovered`);
+        return say(
+          'degraded',
+          'disabled',
+          `${who}; a dead master would not be recovered`,
+          enableRecoveries(pause !== undefined),
+        );
       }
       return pause === undefined
         ? say('pass', 'enabled', 'a dead master would be recovered')
-        : say('degraded', 'enabled', `${pause}; not carried out yet`);
+        : say('degraded', 'enabled', `${pause}; not carried out yet`, runCycle);
     },
   );
 
@@ -205,11 +212,19 @@ export const checkActive = (recoveries: Reading<readonly Recovery[]>): Evaluated
       if (first === undefined)
         return say('pass', 'none', `${list.length} recoveries are on record, all ended`);
       const what = `${first.AnalysisEntry.Analysis} of ${keyOf(first.AnalysisEntry.AnalyzedInstanceKey)}`;
-      return say('degraded', `${open.length}: ${what}`, `recovery ${first.UID} has not ended`);
+      return say(
+        'degraded',
+        `${open.length}: ${what}`,
+        `recovery ${first.UID} has not ended`,
+        settleRecovery(first.UID),
+      );
     },
   );
 
-export const checkBlocked = (blocked: Reading<readonly BlockedRecovery[]>): Evaluated =>
+export const checkBlocked = (
+  blocked: Reading<readonly BlockedRecovery[]>,
+  recoveries: readonly Recovery[] = [],
+): Evaluated =>
   evaluate(
     {
       check: 'blocked-recovery',
@@ -222,10 +237,12 @@ export const checkBlocked = (blocked: Reading<readonly BlockedRecovery[]>): Eval
       const first = list[0];
       if (first === undefined) return say('pass', 'none', 'nothing waits for an earlier recovery');
       const what = `${first.Analysis} of ${keyOf(first.FailedInstanceKey)}`;
+      const blocker = recoveries.find(({ Id }) => Id === first.BlockingRecoveryId);
       return say(
         'degraded',
         what,
-        `recovery ${first.BlockingRecoveryId} blocks it, unless it is the same recovery: review it, then acknowledge it in Orchestrator`,
+        `recovery ${first.BlockingRecoveryId} blocks it, unless it is the same recovery`,
+        blocker && settleRecovery(blocker.UID),
       );
     },
   );
@@ -275,11 +292,17 @@ export const checkLast = (
         (s) => keyOf(s.Key) === failed && s.IsLastCheckValid && isSeenSince(s, ended),
       );
       return isBack
-        ? say('degraded', what, `recovery ${UID} found no successor; ${failed} is back: acknowledge it`)
+        ? say(
+            'degraded',
+            what,
+            `recovery ${UID} found no successor; ${failed} is back: acknowledge it`,
+            acknowledgeRecovery(UID),
+          )
         : say(
             'fail',
             what,
             `recovery ${UID} found no successor: bring ${failed} back, or promote another server`,
+            `${acknowledgeRecovery(UID)} # Orchestrator then tries again`,
           );
     },
   );

@@ -8,7 +8,7 @@ import { replaceWeakKeys, weakness } from '../../model/key-strength.ts';
 import { noticeText } from '../../model/notice.ts';
 import type { Overview, OverviewMember, Problem, Warning } from '../../model/overview.ts';
 import { lastKnown } from '../../model/reading.ts';
-import { docPage } from '../../model/remedies.ts';
+import { docPage, restoreAccess } from '../../model/remedies.ts';
 import type { Outcome } from '../../model/verdict.ts';
 import { evaluateAlone } from './alone.ts';
 import { type Cause, type Finding, withCauses } from './causes.ts';
@@ -25,6 +25,7 @@ import { maintenanceOf, maintenanceRemark } from './maintenance.ts';
 import { type HostProblem, hostProblemsOf, quorumProblems, stateOf } from './problems.ts';
 import { evaluatePulsar } from './pulsar/index.ts';
 import { pulsarProfiles } from './pulsar/servers.ts';
+import { cycleAgain } from './remedies.ts';
 import { evaluateReplicated } from './replicated.ts';
 import { evaluateServices, type ServiceEvaluation } from './services.ts';
 import { withWaits } from './waits.ts';
@@ -111,7 +112,7 @@ const environmentProblems = ({ facts }: OverviewInput, hosts: readonly Host[]): 
         ? [
             degraded(
               `this host cannot read ${what}: ${reading.because}`,
-              reading.remedy ?? 'agent doctor',
+              reading.remedy ?? restoreAccess,
               ...(reading === facts.roles ? (['role store'] as const) : []),
             ),
           ]
@@ -208,7 +209,7 @@ const aloneOverview = (
             {
               severity: 'degraded',
               because: `${what} cannot be read: ${reading.because}`,
-              remedy: reading.remedy ?? 'agent doctor',
+              remedy: reading.remedy ?? restoreAccess,
             },
           ]
         : [],
@@ -324,5 +325,5 @@ export const startingOverview = (
   problems:
     failure === undefined
       ? []
-      : [{ severity: 'fail', because: `its cycle failed: ${failure}`, remedy: 'agent doctor' }],
+      : [{ severity: 'fail', because: `its cycle failed: ${failure}`, remedy: cycleAgain }],
 });

@@ -3,12 +3,12 @@
 import { serverReport } from '../../failover/role/server-report.ts';
 import type { OverviewMember, Problem } from '../../model/overview.ts';
 import type { FailingCheck, HealthSummary, PeerStatus, Reasons } from '../../model/peer.ts';
-import { docPage, noAction, runCycle } from '../../model/remedies.ts';
+import { docPage, noAction, reloadAgent, runCycle } from '../../model/remedies.ts';
 import { staleAfterMs } from '../../model/report.ts';
 import { type Finding, on, type ProblemKind } from './causes.ts';
 import { lacksCopyTool } from './copy-tool.ts';
 import { type Host, type OwnDetails, onHost, problemOf, reasonsAt } from './input.ts';
-import { goesOn, remedyOfCheck } from './remedies.ts';
+import { cycleAgain, goesOn, remedyOfCheck, remedyOfFailedStage } from './remedies.ts';
 import { awaitedBy } from './waits.ts';
 
 /** A problem, and the few words for the host's row. */
@@ -64,6 +64,8 @@ const unreachableProblem = (host: Host): HostProblem => {
 /** Whether the agent answers, but has not finished a pass for longer than a failover takes. */
 export const isStuck = ({ ageMs = 0 }: PeerStatus): boolean => ageMs > staleAfterMs;
 
+const restoreUnits = 'systemctl daemon-reload # after you have undone changes to hostkeel and hostkeel-close';
+
 export const ofAgent = (
   host: Host,
   about: HealthSummary | undefined,
@@ -74,7 +76,9 @@ export const ofAgent = (
     found.push(linked(host, one, [kind], after));
   const there = (command: string): string => onHost(command, host);
   if (about?.failing === true) {
-    const remedy = there('journalctl -u hostkeel -n 20');
+    const remedy = there(
+      reasons?.failure === undefined ? 'journalctl -u hostkeel -n 20 # the reason was not sent' : cycleAgain,
+    );
     cause('agent', hostProblem(host, 'fail', 'its agent cannot complete a cycle', reasons?.failure, remedy), [
       'disk',
     ]);
@@ -83,8 +87,9 @@ export const ofAgent = (
     cause('agent', hostProblem(host, 'degraded', 'its agent is busy or hangs', undefined, remedy));
   }
   if (about?.unfenced === true) {
-    const remedy = there('systemctl cat hostkeel hostkeel-close');
-    cause('unfenced', hostProblem(host, 'fail', 'it cannot be the primary', reasons?.unfenced, remedy));
+    // The check of the units ends its sentence with the remedy.
+    const [why, remedy = restoreUnits] = reasons?.unfenced?.split(/(?<=exits|hangs): /) ?? [];
+    cause('unfenced', hostProblem(host, 'fail', 'it cannot be the primary', why, there(remedy)));
   }
   if (host.status?.paused === true)
     cause('paused', hostProblem(host, 'degraded', 'its agent is paused', undefined, there('agent resume')));
@@ -95,7 +100,7 @@ export const ofAgent = (
         'degraded',
         'its new configuration is refused',
         reasons?.refused,
-        there('agent config validate'),
+        there(`agent config validate && ${reloadAgent} # after you have corrected it`),
       ),
     );
   if (about !== undefined && about.checkedMs === undefined && about.failing !== true)
@@ -115,7 +120,7 @@ const ofStages = (
     .map((stage) => {
       const { name, result, waitsFor } = stage;
       const detail = reasons?.stages.find((one) => one.name === name);
-      const command = detail?.remedy ?? (result === 'failed' ? `agent resume --retry ${name}` : undefined);
+      const command = result === 'failed' ? remedyOfFailedStage(name, detail?.remedy) : detail?.remedy;
       const remedy = command === undefined ? goesOn : onHost(command, host);
       // A service's stages are called `service` and `service/part`.
       const [service = name, part = ''] = name.split('/');
@@ -147,6 +152,8 @@ export const detailOf = (check: FailingCheck, reasons: Reasons | undefined): str
 const remedyOf = (check: FailingCheck, host: Host, reasons: Reasons | undefined): string => {
   const verdict = verdictOf(check, reasons);
   const remedy = remedyOfCheck(check, verdict);
+  // It works on this host too, and the other's agent may be too old to have it.
+  if (remedy.startsWith('agent orchestrator')) return remedy;
   // A replica's accounts are corrected on the primary, which that remedy says itself.
   return remedy === noAction || (verdict?.remedy && check.check === 'read-only')
     ? remedy

@@ -1,14 +1,31 @@
 /** Finds the remedy of a failing check: its own if it has one, else the one for its kind. Pure. */
 import type { FailingCheck, Reasons } from '../../model/peer.ts';
-import { growDisk, noAction, runCycle } from '../../model/remedies.ts';
+import {
+  acknowledgeRecovery,
+  enableRecoveries,
+  growDisk,
+  noAction,
+  rejoinRaft,
+  runCycle,
+} from '../../model/remedies.ts';
 
 /** For a wait without a remedy of its own. */
 export const goesOn = 'agent status --watch # the agent goes on by itself once that is so';
 
+/** For a cycle whose failure is shown. */
+export const cycleAgain = 'agent once # after you have corrected that; the agent also keeps trying';
+
+/** A failed unit's own remedy is its log, whose last lines the stage's reason quotes already. */
+export const remedyOfFailedStage = (name: string, own: string | undefined): string => {
+  const retry = `agent resume --retry ${name}`;
+  if (own === undefined) return retry;
+  return /^journalctl -u \S+$/.test(own)
+    ? `${retry} # after you have corrected that; the whole log: ${own}`
+    : own;
+};
+
 const restart = (service: string): string => `agent restart ${service}`;
-const rejoinRaft = (): string =>
-  'systemctl restart orchestrator # unless an election ends this within seconds';
-const acknowledge = (): string => "acknowledge it in Orchestrator's web interface, under Audit, Recovery";
+const acknowledge = (): string => `${acknowledgeRecovery('UID')} # typed like this, it lists the UIDs`;
 
 /** By the name of the check. They also serve for agents of earlier releases, which send no remedies. */
 const byCheck: ReadonlyMap<string, (service: string) => string> = new Map([
@@ -17,14 +34,11 @@ const byCheck: ReadonlyMap<string, (service: string) => string> = new Map([
   ['disk', () => growDisk],
   ['backup', () => 'agent backup now'],
   ['backup-proof', () => 'agent backup verify'],
-  ['quorum', rejoinRaft],
-  ['leader', rejoinRaft],
+  ['quorum', () => rejoinRaft],
+  ['leader', () => rejoinRaft],
   ['topology', () => noAction],
-  [
-    'recoveries',
-    () => "agent resume --cluster # if a person turned them off, enable them in Orchestrator's web interface",
-  ],
-  ['active-recovery', () => `${acknowledge()}, if it has not ended after a minute`],
+  ['recoveries', () => enableRecoveries(false)],
+  ['active-recovery', acknowledge],
   ['blocked-recovery', acknowledge],
   ['last-recovery', acknowledge],
 ]);

@@ -74,7 +74,7 @@ const moving = (
       {
         severity: serves ? 'degraded' : 'fail',
         because,
-        remedy: 'agent status --watch # afterwards: agent failovers',
+        remedy: 'agent status --watch # the agents finish it by themselves',
       },
     ],
   });

@@ -47,7 +47,7 @@ export const full = (host: Host): ServerProblem => ({
   state: 'full',
   severity: 'fail',
   because: 'too many connections: the server serves connected clients, and refuses new ones',
-  remedy: `${onHost('ss -tnp state established', host)} # shows who holds them; end some, or raise max_connections`,
+  remedy: `shrink the clients' pools, or raise max_connections in the option settings; to list the clients, ${onHost('run ss -tnp state established', host)}`,
   is: ['absent'],
 });
 

@@ -1,4 +1,5 @@
 /** Orchestrator hangs, has no leader or comes late, and prolongs no switchover and no repair. */
+
 import { expect, it } from 'vitest';
 import type { Host } from '../../../lab/bed/index.ts';
 import { type Load, startLoad } from '../../../lab/client/load.ts';
@@ -16,6 +17,7 @@ import {
   settledCluster,
   streamsFrom,
 } from '../../../lab/cluster/standing.ts';
+import { operate } from '../../support/journey/steps.ts';
 
 const yamlAtBoot = `${agentYaml}    options:
       hooks: { veto: { graceful: true } }
@@ -63,6 +65,7 @@ it('the agents switch over beside a working Orchestrator, unless its veto forbid
   const load = await startLoad(cluster);
   await third.run(['agent', 'pause', '--cluster', '--for', '10m', '--reason', 'new disks']);
   await untilAnswered(writer, ['switchover', '--dry-run'], 4, 'hooks.veto.graceful');
+  expect(await operate(third, 'orchestrator enable-recoveries', 4)).toContain('agent resume --cluster');
   await third.run(['agent', 'resume', '--cluster']);
   await expectMoved(load, third, target, 'a switchover');
   await endMoved(cluster, 'beside Orchestrator', load);
@@ -88,6 +91,40 @@ it('a recovery of a writable primary moves nothing, and blocks no later takeover
   await load.untilAcknowledged(Date.now(), [target]);
   expect((await endMoved(cluster, "Orchestrator's own takeover", load)).writer).toBe(target);
 }, 300_000);
+
+it("the remedy in the status ends the primary's downtime", async () => {
+  const { writer, third } = await castOf(cluster);
+  const remedy = `orchestrator end-downtime ${writer.address}`;
+  await orderOfLeader(cluster.hosts, `begin-downtime/${writer.address}/3306/alice/disks/10m`);
+  await untilAnswered(third, ['status'], 1, `remedy: agent ${remedy}`);
+  expect(await operate(third, remedy)).not.toContain('nothing to do');
+  expect(await operate(writer, `orchestrator end-downtime ${writer.name}`)).toContain('nothing to do');
+  await untilAnswered(third, ['status'], 0, 'would be survived');
+}, 300_000);
+
+it('an operator acknowledges a stuck recovery, but not in its first minute', async () => {
+  const { third } = await castOf(cluster);
+  const before = await topEpoch(cluster.aws);
+  const newest = async () =>
+    ((await orderOfLeader(cluster.hosts, 'audit-recovery')) as { UID: string; Acknowledged: boolean }[])[0];
+  // The agent beside raft's leader would acknowledge it first.
+  for (const host of cluster.hosts) await operate(host, 'pause --for 5m --reason recovery');
+  try {
+    await expect(orderOfLeader(cluster.hosts, 'force-master-failover/orders')).rejects.toThrow();
+    const UID = (await newest())?.UID;
+    const remedy = `orchestrator acknowledge ${UID}`;
+    expect(await operate(third, remedy, 4)).toMatch(/try again in \d+ s/);
+    await untilAnswered(third, ['status'], 1, `remedy: agent ${remedy}`);
+    expect(await untilAnswered(third, remedy.split(' '), 0, 'is acknowledged')).not.toContain(
+      'nothing to do',
+    );
+    expect(await newest()).toMatchObject({ UID, Acknowledged: true });
+  } finally {
+    for (const host of cluster.hosts) await operate(host, 'resume');
+  }
+  await untilAnswered(third, ['status'], 0, 'would be survived');
+  expect(await topEpoch(cluster.aws)).toEqual(before);
+}, 400_000);
 
 it('while Orchestrator hangs, a switchover is finished or undone in 10 s', async () => {
   const { writer, target, third } = await castOf(cluster);

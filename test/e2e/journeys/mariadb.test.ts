@@ -7,7 +7,7 @@ import { updatableMariadbImage } from '../../../lab/cluster/images.ts';
 import { sql, untilAnswered, untilConverged, writableHostsOf } from '../../../lab/cluster/look.ts';
 import { allowOperator, allowOwn } from '../../../lab/cluster/policy.ts';
 import { untilAllVote } from '../../../lab/cluster/replace.ts';
-import { primaryHostOf, streamsFrom, untilTopologyIs } from '../../../lab/cluster/standing.ts';
+import { orderOfLeader, primaryHostOf, streamsFrom, untilTopologyIs } from '../../../lab/cluster/standing.ts';
 import { openOperator } from '../../support/fleet/operator.ts';
 import {
   application,
@@ -100,6 +100,17 @@ step("a hook's event reaches the journal", async () => {
   };
   await primary.run(['agent', 'failover-hook', '--phase', 'detection'], { env });
   await untilAnswered(primary, ['failovers'], 0, 'of-the-journey');
+});
+
+step("somebody disables Orchestrator's recoveries, and the remedy in the status enables them", async () => {
+  const [, one] = await roles();
+  await orderOfLeader(life.hosts, 'disable-global-recoveries');
+  const status = await untilAnswered(one, ['status'], 1, 'remedy: agent orchestrator enable-recoveries');
+  const [, remedy = 'false'] = /remedy: (agent orchestrator .*)/.exec(status) ?? [];
+  expect(await one.run(['sh', '-c', remedy])).toMatch(/^recoveries are enabled/);
+  expect(await orderOfLeader(life.hosts, 'check-global-recoveries')).toMatchObject({ Details: 'enabled' });
+  expect(await operate(one, 'orchestrator enable-recoveries')).toContain('nothing to do');
+  await untilAnswered(one, ['status'], 0, 'would be survived');
 });
 
 step('an operator sees it through SSM', async () => {

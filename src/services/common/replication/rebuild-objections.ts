@@ -6,6 +6,7 @@ import { activationOf, clusterStatuses } from '../../../cluster/record/epochs.ts
 import { newestVoters } from '../../../cluster/voters/listed.ts';
 import { isRunning, successorOf, unsettled } from '../../../failover/role/evidence.ts';
 import { serverReport } from '../../../failover/role/server-report.ts';
+import { settleRecovery } from '../../../model/remedies.ts';
 import { pauseInForce } from '../../../model/state.ts';
 import type { Objection } from '../../../model/switchover.ts';
 import type { RebuildScope } from './rebuild-scope.ts';
@@ -94,7 +95,7 @@ const recoveries = (context: RebuildScope): readonly Objection[] => {
     : [
         {
           because: `recovery ${busy.uid} of ${busy.failed.host} is not settled`,
-          remedy: 'wait for the recovery, or acknowledge it in Orchestrator if it is no longer running',
+          remedy: settleRecovery(busy.uid),
         },
       ];
 };

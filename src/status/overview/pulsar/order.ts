@@ -38,14 +38,15 @@ export const sharedCauses = (allServers: readonly PulsarServer[]): readonly Find
     (host): Finding => ({
       severity: 'degraded',
       because: `servers answer late on ${hosts.map(({ name }) => name).join(', ')}`,
-      remedy: `${onHost('top', host)} # shows whether processors or disks are the limit`,
+      remedy: `if it lasts, take load off those hosts, or give them more processors or faster disks; to see which, ${onHost('run top', host)}`,
       is: ['delay'],
     }),
   );
   const securing: Finding = {
     severity: 'degraded',
     because: `TLS or tokens are being changed: steps are left on ${behind} of ${counted(allServers.length, 'server')}`,
-    remedy: 'agent status --watch # its last lines say what the next step waits for',
+    remedy:
+      'agent status --watch # the agents take them by themselves; the last lines say what the next step waits for',
     is: ['security'],
   };
   return [...slow, ...(behind === 0 ? [] : [securing])];

@@ -63,7 +63,12 @@ const restartOf = (input: OverviewInput, server: PulsarServer): readonly Finding
   const because = `its ${nouns[profile]} ${isPlanned ? 'is restarting in its turn' : 'has stopped or restarted since its last check'}`;
   return [
     {
-      ...problemOf(host, 'degraded', because, `agent status --watch # if it lasts, ${logOf(server)}`),
+      ...problemOf(
+        host,
+        'degraded',
+        because,
+        `agent status --watch # it comes back by itself; if not, ${logOf(server)}`,
+      ),
       is: on([host.member.id], `down ${service}`),
       after: on([host.member.id], `stage ${service}`),
     },
@@ -89,7 +94,12 @@ export const restartsOf = (
       {
         ageMs,
         problem: {
-          ...problemOf(host, 'degraded', because, logOf(server)),
+          ...problemOf(
+            host,
+            'degraded',
+            because,
+            `agent status --watch # this ends once it has run for ${roughly(unsteadyMs)}; for the cause, ${logOf(server)}`,
+          ),
           is: on([host.member.id], `down ${service}`),
         },
       },

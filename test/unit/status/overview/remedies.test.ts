@@ -12,7 +12,9 @@ const { overviewIn, ailing } = forced;
 
 const onlyLooking = (overview: Overview): readonly string[] =>
   groupsOf(overview)
-    .filter(({ remedy }) => /agent (check|explain|drill)\b/.test(remedy))
+    .filter(({ remedy }) =>
+      /agent (check|explain|drill|doctor|peers)\b|^(on \S+ )?(journalctl|systemctl cat|ss) /.test(remedy),
+    )
     .filter(({ remedy }) => !remedy.endsWith('# the reason was not sent'))
     .map(({ because, remedy }) => `${because} -> ${remedy}`);
 
@@ -116,4 +118,39 @@ it('a host that does not answer at all is not told to start its agent', () => {
     'on orders-3: systemctl start --no-block hostkeel',
     'aws ec2 reboot-instances --instance-ids i-3',
   ]);
+});
+
+it.each<[Partial<Reasons>, NonNullable<forced.Forced['about']>, string]>([
+  [
+    {
+      unfenced: 'it is masked, so nothing would fence the server after the agent exits: systemctl unmask it',
+    },
+    { unfenced: true },
+    'systemctl unmask it',
+  ],
+  [{ failure: 'EROFS' }, { failing: true }, 'agent once'],
+  [{ refused: 'a typo' }, { refused: true }, 'agent config validate && systemctl kill'],
+  [
+    { stages: [{ name: 'mysql', reason: 'it did not start', remedy: 'journalctl -u mariadb.service' }] },
+    { stages: [{ name: 'mysql', result: 'failed' }] },
+    'agent resume --retry mysql',
+  ],
+])('a command ends %j', (reasons, about, command) => {
+  const [first] = groupsOf(overviewIn({ hosts: { 'i-2': withReasons({ about }, reasons) } }));
+  expect(first?.remedy).toContain(`on orders-2: ${command}`);
+});
+
+it.each<[boolean, string[], string]>([
+  [false, [], 'enable-recoveries'],
+  [true, ['10.0.0.1'], 'end-downtime 10.0.0.1'],
+  [true, ['10.0.0.2', '10.0.0.3'], 'end-downtime 10.0.0.2'],
+])('recoveries enabled: %s, in downtime: %j, needs %s', (enabled, down, command) => {
+  const { arbiter } = forced.inputIn().facts;
+  if (arbiter?.kind !== 'known') throw new Error('the sample has no arbiter');
+  const servers = arbiter.value.servers.map((one) => ({
+    ...one,
+    downtimed: down.includes(one.address.host),
+  }));
+  const facts = { arbiter: known({ ...arbiter.value, enabled, servers }, by.now) };
+  expect(groupsOf(overviewIn({ facts }))).toMatchObject([{ remedy: `agent orchestrator ${command}` }]);
 });
