@@ -45,7 +45,7 @@ const wrongCommands = (text: string): readonly string[] =>
     const [own = ''] = rest.split(/ (?:agent|systemctl|or|and|then|without|with) /);
     const known = [...command.options, ...globalOptions].map(({ name }) => `--${name}`);
     const options = (own.match(/--[a-z-]+/g) ?? []).filter((option) => !known.includes(option));
-    const action = /^ ([a-z]+)/.exec(own)?.[1];
+    const action = /^ ([a-z][a-z-]*)/.exec(own)?.[1];
     const isUnknown = isCommand && action !== undefined && command.actions && !(action in command.actions);
     return [...(isUnknown ? [action] : []), ...options].map((word) => `agent ${verb} has no ${word}`);
   });
