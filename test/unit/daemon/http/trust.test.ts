@@ -144,7 +144,7 @@ it("another host's status gives the reason and the remedy, and the network sees 
       .map(({ remedy }) => remedy)
       .toSorted(),
   ).toEqual([
-    'on orders-2: agent config validate',
+    expect.stringContaining('on orders-2: agent config validate && systemctl kill'),
     'on orders-2: agent restart mysql',
     'on orders-2: agent resume --retry',
   ]);
