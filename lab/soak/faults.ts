@@ -162,7 +162,8 @@ export const playRound = async (
   } finally {
     await endTrouble?.();
   }
-  await load.untilAcknowledged(Date.now(), hosts, repairMs);
+  // A primary may have resigned in the last moment of a fault, and be about to be fenced.
+  await load.untilAcknowledged(Date.now() + 3_000, hosts, repairMs);
   await untilStreaming(hosts);
   // A server that found its disk full tries again after a minute, and a rebuilt one may replay all the logs.
   // The clients stop first: on a busy machine they write faster than a replica applies its backlog.
