@@ -35,13 +35,14 @@ export const findingOf = (
   stages,
 });
 
-export const slow = (host: Host): Finding =>
-  findingOf(host, {
-    state: 'slow',
-    severity: 'degraded',
-    because: 'its server did not answer within half a second',
-    remedy: 'agent status --watch # if it lasts, take load off that host, or use a larger instance',
-  });
+const slowServer: ServerProblem = {
+  state: 'slow',
+  severity: 'degraded',
+  because: 'its server did not answer within half a second',
+  remedy: 'agent status --watch # if it lasts, take load off that host, or use a larger instance',
+};
+
+export const slow = (host: Host): Finding => findingOf(host, slowServer);
 
 export const full = (host: Host): ServerProblem => ({
   state: 'full',
@@ -153,6 +154,9 @@ export const whyNotStreaming = (
 ): ServerProblem => {
   if (host.status?.serving?.full === true) return full(host);
   if (isDown(host, service)) return down(host, service);
+  // Neither the poll nor the last pass got an answer, so nothing is known of its replication.
+  if (host.status?.serving?.silent === 'slow' && publishedByHost(host, service).readOnly === undefined)
+    return { ...down(host, service), ...slowServer, severity: 'fail' };
   const backlog = backlogOf(host, primary, service);
   if (backlog !== undefined) return applying(backlog, service);
   if (publishedByHost(host, service).readOnly === false)

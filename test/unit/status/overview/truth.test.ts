@@ -154,6 +154,13 @@ describe('the overview of a primary with two replicas', () => {
     });
   });
 
+  it('does not call a replica stopped that is too slow to be observed', () => {
+    const status = { serving: { primary: false, replica: false, silent: 'slow' } } as const;
+    const { members, problems } = overviewIn({ hosts: { 'i-2': { status, server: { readOnly: null } } } });
+    expect(members.find(({ instance }) => instance === 'i-2')?.state).toBe('slow');
+    expect(problems.map(({ because }) => because).join()).not.toContain('does not replicate');
+  });
+
   it('says who is becoming the primary while an epoch is not active', () => {
     const writers = [by.writerEntry(1, 'i-1'), by.writerEntry(2, 'i-2')];
     const roles = known(by.record({ writers, opened: [by.openedEntry(1)] }), by.now);
