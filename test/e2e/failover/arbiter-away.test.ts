@@ -1,6 +1,6 @@
 /** Orchestrator hangs, has no leader or comes late, and prolongs no switchover and no repair. */
 
-import { expect, it } from 'vitest';
+import { expect, it, onTestFailed } from 'vitest';
 import type { Host } from '../../../lab/bed/index.ts';
 import { type Load, startLoad } from '../../../lab/client/load.ts';
 import { castOf, endMoved, onceAllowed, switchover } from '../../../lab/client/moved.ts';
@@ -130,6 +130,7 @@ it('while Orchestrator hangs, a switchover is finished or undone in 10 s', async
   const { writer, target, third } = await castOf(cluster);
   const load = await startLoad(cluster);
   await signal(cluster.hosts, 'STOP');
+  onTestFailed(async () => void (await signal(cluster.hosts, 'CONT')));
   await expectMoved(load, third, target, 'a switchover while Orchestrator hangs');
 
   await untilAnswered(third, ['switchover', '--to', idOf(writer), '--dry-run'], 0, 'move from');
