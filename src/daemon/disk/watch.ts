@@ -208,9 +208,10 @@ export class DiskWatch {
     if (stays === undefined) this.#resignation = { epoch, mono, because: `its disk is ${trouble}` };
   }
 
-  /** Votes and alerts follow from passes, so all agents run one when something has changed. */
+  /** Votes, alerts and the in-sync set follow from passes, so all agents run one when something has changed. */
   async #announce(facts: Facts, signal: AbortSignal): Promise<void> {
-    const news = [this.hang, this.#sensor.isStalled || undefined, this.#resigned()?.epoch].join('');
+    const room = this.#fullSince === undefined ? undefined : 'no room';
+    const news = [this.hang, this.#sensor.isStalled || undefined, room, this.#resigned()?.epoch].join('');
     if (news === this.#announced) return;
     this.#announced = news;
     this.#deps.wakeups.wake("the state of its server's disk or commits has changed");

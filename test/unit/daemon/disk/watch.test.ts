@@ -41,6 +41,7 @@ const play = async (world: World, seconds = 20) => {
   const { defaults = 5, replicas = [{}, {}] } = world;
   const clock = new FakeClock();
   const seen = { tests: 0, switchovers: [] as string[], hangs: [] as unknown[], resigned: [] as number[] };
+  const woken: number[] = [];
   let second = 0;
   const disk: ServerDisk = {
     unit: 'db.service',
@@ -99,7 +100,7 @@ const play = async (world: World, seconds = 20) => {
       blockedThreads: async () => world.blocked?.(second) ?? [],
     },
     peers: () => ({ ask: async () => answers }),
-    wakeups: { wake: say },
+    wakeups: { wake: () => void woken.push(second) },
     switchover: {
       leave: async ({ to }) => {
         seen.switchovers.push(`${to} at ${second}`);
@@ -114,10 +115,15 @@ const play = async (world: World, seconds = 20) => {
     seen.hangs.push(watch.hang);
     if (watch.objection(1) !== undefined) seen.resigned.push(second);
   }
-  return { ...seen, published: watch.amend(agent.status.services)['mysql'] };
+  return { ...seen, woken, published: watch.amend(agent.status.services)['mysql'] };
 };
 
 const stalled: World = { blocked: () => ['17 4'], testHangs: true };
+
+it('wakes the agent when the disk becomes full and when it has room again, although no commit hangs', async () => {
+  const freeBytes = (second: number) => (second >= 3 && second < 6 ? 0 : 50 * gb);
+  expect((await play({ freeBytes, failover: false })).woken).toEqual([3, 6]);
+});
 
 describe('a stalled disk', () => {
   it('makes the primary resign five seconds after a thread was seen blocked', async () => {
