@@ -46,6 +46,8 @@ const limitProcessor = (bed: Bed, host: Host): void => {
     for (const up of ['../../..', '../..', '..'])
       writeFileSync(join(group, up, 'cgroup.subtree_control'), '+cpu');
   setQuota(group, quota);
+  // With the default weight, the agents of the other hosts would leave it a small part of its quota.
+  writeFileSync(join(group, isLegacy() ? 'cpu.shares' : 'cpu.weight'), isLegacy() ? '102400' : '10000');
 };
 
 /** What the kernel cannot reclaim, MiB. */
