@@ -44,7 +44,11 @@ const walk = async (): Promise<void> => {
 beforeAll(async () => {
   cluster = await settledCluster({ name: 'archive-gap', yamlAtBoot: yaml, prepare: disk.mountOn });
   primary = await primaryHostOf(cluster.hosts);
-  await vi.waitFor(async () => expect(await backups()).toHaveLength(1), patiently);
+  // The timer may wait a quarter of an hour.
+  await vi.waitFor(async () => {
+    for (const host of cluster.hosts) await host.exec(['systemctl', 'start', 'hostkeel-backup']);
+    expect(await backups()).toHaveLength(1);
+  }, patiently);
   await sql(primary, 'CREATE DATABASE shop; CREATE TABLE shop.orders (id INT PRIMARY KEY)');
   await archiveRow(1);
 }, 900_000);
