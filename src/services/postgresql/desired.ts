@@ -108,7 +108,9 @@ const reloadWants = ({ input, facts, observed, disk, binaries }: Own): readonly 
       observed.cluster?.certificate?.trust,
     ].join(''),
   );
-  if (reloaded.read(facts.state).hash === hash) return [];
+  // Around a rewind, the files may change and change back while the server starts.
+  const [noted, writtenAt] = [reloaded.read(facts.state), Math.floor(disk.files.record.changedAt ?? 0)];
+  if (noted.hash === hash && (noted.writtenAt ?? writtenAt) === writtenAt) return [];
   const { data, as } = placesOf(input);
   const id = `${input.service}/command.run/reload`;
   const argv = [`${binaries.bin}/pg_ctl`, 'reload', '--silent', `--pgdata=${data}`];
@@ -118,7 +120,10 @@ const reloadWants = ({ input, facts, observed, disk, binaries }: Own): readonly 
       kind: 'do',
       step: { id, kind: 'command.run', argv, ...as, directory: '/', timeoutMs: 30_000, because },
     },
-    { kind: 'do', step: note(input.service, reloaded.write({ hash }), 'the server has these settings') },
+    {
+      kind: 'do',
+      step: note(input.service, reloaded.write({ hash, writtenAt }), 'the server has these settings'),
+    },
   ];
 };
 

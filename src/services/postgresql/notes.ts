@@ -21,6 +21,7 @@ export const acceptedNote = declareNote(
 
 export const reloadedNote = declareNote('<service>.reloaded', 'The last reload of the server', {
   hash: field.text('of its settings and certificates'),
+  writtenAt: field.number('when the record of those settings was written, Unix ms'),
 });
 
 export const signalledNote = declareNote(

@@ -9,6 +9,7 @@ import { allowOperator } from '../../../lab/cluster/policy.ts';
 import { untilListed } from '../../../lab/cluster/replace.ts';
 import { primaryHostOf } from '../../../lab/cluster/standing.ts';
 import type { BackupReport } from '../../../src/backup/report/backup.ts';
+import { fileNames } from '../../../src/services/postgresql/edits.ts';
 import {
   application,
   appUrlOn,
@@ -160,6 +161,11 @@ step(
     await bed.heal();
     const [successor] = await roles();
     expect((await fillsOf(old)).at(-1)).toBe('rewound');
+    // As if the agent had changed its rules and changed them back while the server started.
+    const loadTime = () => sql(old, 'SELECT pg_conf_load_time()');
+    const before = await loadTime();
+    await old.run(['touch', '-c', fileNames.hba, fileNames.record], { cwd: '/var/lib/hostkeel-db/data' });
+    await expect.poll(loadTime, patiently).not.toBe(before);
     await untilAnswered(successor, ['failovers'], 0, 'no client had killed or cancelled a commit');
     expect((await life.receiver.fires('failover')).text).toContain(successor.name);
   },

@@ -32,7 +32,10 @@ const warningOf = (changes: readonly Difference[]): CheckVerdict['warning'] => {
 export const notSeen = (because: string): CheckVerdict => say('unknown', 'not seen', because);
 
 /** A difference that no cycle corrects. */
-export const needsOperator = (found: string, remedy: string): CheckVerdict => say('degraded', found, remedy);
+export const needsOperator = (found: string, remedy: string): CheckVerdict => ({
+  ...say('degraded', found, remedy),
+  remedy,
+});
 
 interface Findings {
   readonly isWritable: boolean;
