@@ -108,7 +108,7 @@ const reloadWants = ({ input, facts, observed, disk, binaries }: Own): readonly 
       observed.cluster?.certificate?.trust,
     ].join(''),
   );
-  // Around a rewind, the files may change and change back while the server starts.
+  // The server may have started with another member's files, which have since been changed back.
   const [noted, writtenAt] = [reloaded.read(facts.state), Math.floor(disk.files.record.changedAt ?? 0)];
   if (noted.hash === hash && (noted.writtenAt ?? writtenAt) === writtenAt) return [];
   const { data, as } = placesOf(input);

@@ -18,7 +18,7 @@ import type { Input, PostgresqlOptions } from '../options.ts';
 import { placesOf } from '../places.ts';
 import type { Lines } from '../settings.ts';
 import { memberPlacesOf, replicator } from './places.ts';
-import { memberReport } from './reports.ts';
+import { memberDiskOf, memberReport } from './reports.ts';
 
 type Seen = Pick<Facts, 'peers' | 'identity'>;
 
@@ -48,7 +48,9 @@ const isWanted = ({ options }: Input, observed: Observed): boolean =>
 const postureOf = (input: Input, observed: Observed): Posture => {
   const disk = lastKnown(observed.disk)?.value;
   const written = parseWritten(disk?.files.record.text);
-  const edits = disk && written && editsIn(textsOf(disk), written);
+  // pg_rewind empties the files before it copies them, which is no edit.
+  const isReplaced = memberDiskOf(observed)?.order.kind === 'ok';
+  const edits = disk && written && !isReplaced ? editsIn(textsOf(disk), written) : undefined;
   if (hasOwnClientAuthority(input.options) || [edits?.settings, edits?.auto].flat().includes(caSetting))
     return 'refuses';
   if (rules.every((rule) => written?.hba.includes(rule))) return 'demands';

@@ -1,11 +1,21 @@
 /** When a member's server demands certificates of the others. */
 import { expect, it } from 'vitest';
+import { known } from '../../../../src/model/reading.ts';
 import type { MemberSeen } from '../../../../src/services/postgresql/cluster/observed.ts';
-import { withVerification } from '../../../../src/services/postgresql/cluster/verification.ts';
+import {
+  publishVerification,
+  withVerification,
+} from '../../../../src/services/postgresql/cluster/verification.ts';
 import { wholeFile } from '../../../../src/services/postgresql/edits.ts';
 import type { TlsSeen } from '../../../../src/services/postgresql/observed.ts';
 import * as by from '../../../support/builders/mysql.ts';
 import { inputOf, Sample } from './sample.ts';
+
+const clusterWith = (order: 'absent' | 'ok') =>
+  ({
+    certificate: { material: {}, isOnDisk: true },
+    files: known({ order: { kind: order } }, by.now),
+  }) as MemberSeen;
 
 const memberOf = (defaults: number): Sample => {
   const sample = new Sample();
@@ -15,7 +25,7 @@ const memberOf = (defaults: number): Sample => {
   };
   sample.seen = {
     tls: {} as TlsSeen,
-    cluster: { certificate: { material: {}, isOnDisk: true } } as MemberSeen,
+    cluster: clusterWith('absent'),
   };
   return sample;
 };
@@ -44,6 +54,18 @@ it('new data waits until all members present one, and no host that joins later e
     true,
     true,
   ]);
+});
+
+it('a member whose files pg_rewind has emptied does not pass for one with its own authority', () => {
+  const sample = memberOf(4);
+  demands(sample, 'presents');
+  sample.texts.settings = '';
+  const publishedWith = (order: 'absent' | 'ok') => {
+    sample.seen = { ...sample.seen, cluster: clusterWith(order) };
+    return publishVerification(inputOf({}), by.facts('i-1'), sample.observed);
+  };
+  expect(publishedWith('ok')).toEqual({ memberCertificate: 'demands' });
+  expect(publishedWith('absent')).toEqual({ memberCertificate: 'refuses' });
 });
 
 it('older data needs the option', () => {
