@@ -72,15 +72,23 @@ export interface RunningAgent {
 }
 
 /**
- * The part of the status whose change should wake the peers. Values that grow with time or with each write are left out, or
- * a cluster under load would keep all its agents awake. So is `at`, which changes each time a failing effect is retried.
+ * The fields whose change is no news. Most grow with time or with each write. `at` changes each time a failing effect is retried, and
+ * `watchedSince` is the difference of two clocks. One such field is enough for the agents to keep each other awake for ever.
  */
+const drifting = new Set([
+  'stableForMs',
+  'executed',
+  'gtids',
+  'lagSeconds',
+  'backlog',
+  'dataBytes',
+  'at',
+  'watchedSince',
+]);
+
+/** The part of the status whose change should wake the peers. */
 const statusFingerprint = (status: PeerStatus | undefined): string =>
-  JSON.stringify({ status }, (key, value: unknown) =>
-    ['stableForMs', 'executed', 'gtids', 'lagSeconds', 'backlog', 'dataBytes', 'at'].includes(key)
-      ? undefined
-      : value,
-  );
+  JSON.stringify({ status }, (key, value: unknown) => (drifting.has(key) ? undefined : value));
 
 export class Agent<L extends Loaded, A extends Assembled> implements RunningAgent {
   readonly #deps: AgentDeps<L, A>;

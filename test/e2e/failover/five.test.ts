@@ -7,6 +7,7 @@ import { agentYamlFor, type Cluster } from '../../../lab/cluster/cluster.ts';
 import { untilOutOfSync } from '../../../lab/cluster/in-sync.ts';
 import { until, untilConverged } from '../../../lab/cluster/look.ts';
 import { topEpoch } from '../../../lab/cluster/record.ts';
+import { shellGet } from '../../../lab/cluster/shell-http.ts';
 import { settledCluster } from '../../../lab/cluster/standing.ts';
 import { isLossless } from '../../support/failover/durability.ts';
 import { loseWithUnapplied, releaseInRecovery } from '../../support/failover/unapplied.ts';
@@ -18,6 +19,22 @@ beforeAll(async () => {
 }, 900_000);
 
 afterAll(() => cluster?.down(), 120_000);
+
+it('leaves its agents at rest while clients write', async () => {
+  const cyclesOf = async (host: Host): Promise<number> => {
+    const { text } = await shellGet((argv) => host.exec(argv), 'http://127.0.0.1:8700/metrics');
+    return Number(/^hostkeel_cycles_total (\d+)/m.exec(text)?.[1]);
+  };
+  const cycles = async (): Promise<number> =>
+    (await Promise.all(cluster.hosts.map(cyclesOf))).reduce((sum, count) => sum + count);
+  const load = await startLoad(cluster);
+  await Promise.all(cluster.hosts.map((host) => host.run(['agent', 'once'])));
+  const before = await cycles();
+  await sleep(20_000);
+  // Agents that wake each other run a cycle a second each.
+  expect((await cycles()) - before).toBeLessThan(4 * cluster.hosts.length);
+  expect(faultsOf(await load.stop())).toEqual([]);
+}, 120_000);
 
 it('loses no row that one of four replicas had received and not applied, and the old primary rejoins', async () => {
   expect(await isLossless(cluster)).toBe(true);

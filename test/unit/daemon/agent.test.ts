@@ -9,6 +9,7 @@ import { OperatorError } from '../../../src/model/errors.ts';
 import type { Plan } from '../../../src/model/plan.ts';
 import { known, unknown } from '../../../src/model/reading.ts';
 import { type AgentState, emptyState } from '../../../src/model/state.ts';
+import { copiesReport } from '../../../src/services/mysql/datadir/report.ts';
 import { agentConfig, boundService, snapshotOf } from '../../support/builders/daemon.ts';
 import { at, facts } from '../status/reports/sample.ts';
 
@@ -54,8 +55,10 @@ const setUp = () => {
           config,
           services: [
             boundService('mysql', {
-              publish: ({ at: { wall } }) =>
-                serverReport.write({ executed: `0-1-${wall}`, lagSeconds: wall, dataBytes: wall }),
+              publish: ({ at: { wall } }) => ({
+                ...serverReport.write({ executed: `0-1-${wall}`, lagSeconds: wall, dataBytes: wall }),
+                ...copiesReport.write({ watchedSince: wall }),
+              }),
             }),
           ],
           governor: new Governor([], { intervalMs: 0, tickets: false }),
@@ -141,7 +144,9 @@ describe('an agent', () => {
     expect(seen({ stability: { digest: 'd1', stableForMs: 50_000 } })).toBe(false);
     expect(agent.status?.stableForMs).toBe(50_000);
     expect(seen({ at: { ...at, wall: 7 }, stability: { digest: 'd1', stableForMs: 50_000 } })).toBe(false);
-    expect(agent.status?.services).toEqual({ mysql: { executed: '0-1-7', lagSeconds: 7, dataBytes: 7 } });
+    expect(agent.status?.services).toEqual({
+      mysql: { executed: '0-1-7', lagSeconds: 7, dataBytes: 7, watchedSince: 7 },
+    });
     expect(seen({ stability: { digest: 'd2', stableForMs: 0 } })).toBe(true);
   });
 
