@@ -9,9 +9,13 @@ const fileOf = (volume: string): string => `${volume}.img`;
 
 /**
  * A barrier would sync the file on the machine's own disk, and stall the commits of every other host there. The machine's page
- * cache outlives a host, so tests do without. Benches and the demo keep them.
+ * cache outlives a host, so tests and the fault soak do without. Benches and the demo keep them.
  */
-const barrier = process.env['VITEST'] === undefined ? 'barrier' : 'nobarrier';
+let barrier = process.env['VITEST'] === undefined ? 'barrier' : 'nobarrier';
+
+export const mountWithoutBarriers = (): void => {
+  barrier = 'nobarrier';
+};
 
 export const mountVolume = async (volume: string): Promise<void> => {
   mkdirSync(volume, { recursive: true });

@@ -16,6 +16,8 @@ export interface Fault {
   readonly needsOrchestrator?: true;
   /** It is the loss of the host, of which status foretells the outcome. */
   readonly isLoss?: true;
+  /** As a standing trouble, it leaves every server and agent at work. */
+  readonly sparesServers?: true;
   /** The cluster was laid with `attachDataDisks`. */
   readonly needsDisk?: true;
   readonly begin: (cluster: Cluster, host: Host) => Promise<End>;
@@ -81,12 +83,12 @@ const useUpLogs = ({ hosts }: Cluster): void => {
 };
 
 const fillDisk = (host: Host) => Promise.all(dataDisksOf(host).map((disk) => disk.fill()));
-const freeDisk = (host: Host) => Promise.all(dataDisksOf(host).map((disk) => disk.mend()));
+const mendDisk = (host: Host) => Promise.all(dataDisksOf(host).map((disk) => disk.mend()));
 
 const full: Fault['begin'] = async (cluster, host) => {
   await fillDisk(host);
   useUpLogs(cluster);
-  return () => freeDisk(host);
+  return () => mendDisk(host);
 };
 
 /** Another program takes whatever the agent frees. */
@@ -102,8 +104,13 @@ const keptFull: Fault['begin'] = async (cluster, host) => {
   filling.catch(() => undefined);
   return async () => {
     isOver = true;
-    await filling.finally(() => freeDisk(host));
+    await filling.finally(() => mendDisk(host));
   };
+};
+
+const stalled: Fault['begin'] = async (_, host) => {
+  await Promise.all(dataDisksOf(host).map((disk) => disk.stall()));
+  return () => mendDisk(host);
 };
 
 export const faults: readonly Fault[] = [
@@ -122,4 +129,5 @@ export const faults: readonly Fault[] = [
   { name: 'cut off one way', begin: mute },
   { name: 'disk full', begin: full, needsDisk: true },
   { name: 'disk kept full', begin: keptFull, needsDisk: true },
+  { name: 'disk stalled', begin: stalled, needsDisk: true },
 ];

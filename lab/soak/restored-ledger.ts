@@ -13,7 +13,7 @@ import { driverOf } from '../database/index.ts';
 export const backupTarget = '/srv/backups';
 
 export const withBackups = (yaml: string): string => {
-  const backup = (more: string): string => `      backup: { target: ${backupTarget}, logs: 1m, ${more} }\n`;
+  const backup = (more: string): string => `      backup: { target: ${backupTarget}, logs: 3m, ${more} }\n`;
   return yaml.includes('profile: postgresql')
     ? `${yaml}${backup('full: 7d')}`
     : yaml.replace(

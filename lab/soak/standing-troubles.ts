@@ -46,6 +46,7 @@ export const standingTroubles: readonly Fault[] = [
   },
   {
     name: 'no role store',
+    sparesServers: true,
     async begin({ aws }) {
       await aws.faults.add({ service: 'ssm', kind: 'error', status: 503, count: 'always' });
       return () => aws.faults.clear();
@@ -54,6 +55,7 @@ export const standingTroubles: readonly Fault[] = [
   {
     name: 'no Orchestrator',
     needsOrchestrator: true,
+    sparesServers: true,
     async begin({ hosts }) {
       await signalOrchestrators(hosts, 'STOP');
       return () => signalOrchestrators(hosts, 'CONT');

@@ -1,7 +1,7 @@
 /** A handful of the faults of `npm run soak -- faults`, on a cluster without Orchestrator. */
 import { expect, it } from 'vitest';
 import { faults } from '../../../../lab/soak/fault-kinds.ts';
-import { playRound } from '../../../../lab/soak/faults.ts';
+import { playRound } from '../../../../lab/soak/fault-round.ts';
 import { chanceOf } from '../../../support/failover/model/chance.ts';
 import { losses } from '../../../support/failover/shared.ts';
 

@@ -1,0 +1,206 @@
+/** One round of `npm run soak -- faults`: draws its faults, throws them at a cluster under load, and lets the clients judge. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Overview } from '../../src/model/overview.ts';
+import type { Chance } from '../../test/support/failover/model/chance.ts';
+import type { Host } from '../bed/index.ts';
+import { faultsOf, type Load, startLoad } from '../client/load.ts';
+import type { Row } from '../client/row.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import { agent, sentenceOf, until, untilAnswered, untilConverged, writableHostsOf } from '../cluster/look.ts';
+import { topEpoch } from '../cluster/record.ts';
+import { streamsFrom, untilTopologyIs } from '../cluster/standing.ts';
+import { mustCommit } from './expectation.ts';
+import type { Fault } from './fault-kinds.ts';
+
+/** A fault that has lasted this long without a commit ends: the cluster may be unable to do without that host, ms. */
+const longestMs = 15_000;
+/** A foretold outage has to last longer than any failover takes, ms. */
+const outageMs = 30_000;
+/** From the end of all faults until the cluster is whole, ms. An old primary gets a new copy. */
+const repairMs = 150_000;
+
+/** What the first fault of a round is drawn from, and the second. */
+interface Kinds {
+  readonly first: readonly Fault[];
+  readonly second: readonly Fault[];
+  /** The troubles that may last meanwhile, and the share of the rounds that have one. */
+  readonly standing?: { readonly troubles: readonly Fault[]; readonly share: number };
+}
+
+interface Strike {
+  readonly fault: Fault;
+  readonly host: Host;
+  readonly afterMs: number;
+}
+
+const pick = <T>(chance: Chance, among: readonly T[]): T =>
+  among[Math.floor(chance.number(among.length))] as T;
+
+/** The first fault is mostly the primary's. The second hits another host. */
+const draw = (chance: Chance, kinds: Kinds, hosts: readonly Host[], primary: Host): readonly Strike[] => {
+  const first = {
+    fault: pick(chance, kinds.first),
+    host: chance.happens(0.7) ? primary : pick(chance, hosts),
+    afterMs: 0,
+  };
+  const others = hosts.filter((host) => host !== first.host);
+  const second = {
+    fault: pick(chance, kinds.second),
+    host: pick(chance, others),
+    afterMs: Math.round(chance.number(12_000)),
+  };
+  return chance.happens(1 / 3) ? [first, second] : [first];
+};
+
+/** How long a standing trouble lasts before the fault, ms. */
+const standingMs = 20_000;
+
+/** Prints and returns whether status says that the loss of the primary would be survived; undefined if it does not know. */
+const forecastOf = async (primary: Host): Promise<boolean | undefined> => {
+  const { stdout } = await agent(primary, 'status', '--format', 'json');
+  const { survives, sentence }: Overview = JSON.parse(stdout).cluster;
+  const foretold = survives
+    ? 'survival'
+    : `${survives === undefined ? 'nothing' : 'an outage'} (${sentence})`;
+  process.stdout.write(`foretold ${foretold}, `);
+  return survives;
+};
+
+const statusesOf = async ({ hosts }: Cluster): Promise<string> => {
+  const statuses = hosts
+    .filter((host) => host.leaderPid() !== undefined)
+    .map(async (host) => `${host.name}: ${(await agent(host, 'status')).stdout}`);
+  return (await Promise.all(statuses)).join('\n');
+};
+
+/** The faults last until a client commits 5 s after the last has begun. */
+const strike = async (
+  cluster: Cluster,
+  load: Load,
+  strikes: readonly Strike[],
+  chance: Chance,
+  expected: boolean | undefined,
+): Promise<void> => {
+  const begun = strikes.map(({ fault, host, afterMs }) =>
+    sleep(afterMs).then(() => fault.begin(cluster, host)),
+  );
+  const judged = Promise.all(begun).then(async () => {
+    if (strikes.every(({ fault }) => fault.briefMs !== undefined)) return;
+    const commits = await load
+      .untilAcknowledged(
+        Date.now() + 5_000,
+        cluster.hosts,
+        expected === undefined ? longestMs : expected ? repairMs : outageMs,
+      )
+      .then(
+        () => true,
+        () => false,
+      );
+    if (expected === undefined || commits === expected) return;
+    throw new Error(`this was ${expected ? '' : 'not '}to be survived\n${await statusesOf(cluster)}`);
+  });
+  const ended = strikes.map(async ({ fault: { briefMs } }, index) => {
+    const share = chance.number(1);
+    const end = await begun[index];
+    await (briefMs === undefined ? judged : sleep(share * briefMs));
+    await end?.();
+  });
+  await Promise.all([judged, ...ended]);
+};
+
+/** A report of convergence may be older than the fault, so the servers are asked too. */
+const untilStreaming = async (hosts: readonly Host[]): Promise<void> => {
+  const sources = (): Promise<readonly (string | undefined)[]> =>
+    Promise.all(hosts.map((host) => streamsFrom(host).catch(() => undefined)));
+  const isWhole = async (): Promise<boolean> => {
+    const [writer, ...more] = await writableHostsOf(hosts).catch(() => []);
+    const address = hosts.find(({ name }) => name === writer)?.address;
+    const followers = (await sources()).filter((source) => address !== undefined && source === address);
+    return more.length === 0 && followers.length === hosts.length - 1;
+  };
+  const said = async (): Promise<string> => (await Promise.all(hosts.map(sentenceOf))).join('\n');
+  await until('all replicas stream from one primary', isWhole, said, repairMs, 1_000);
+};
+
+export interface Round {
+  readonly what: string;
+  readonly isSingle: boolean;
+  readonly moved: boolean;
+  readonly gapMs: number;
+  readonly rows: readonly Row[];
+  /** Whether status said that the primary's loss would be survived. */
+  readonly forecast: boolean | undefined;
+  /** What the round was held to: commits during its faults, or an outage. */
+  readonly expected: boolean | undefined;
+}
+
+/** Rejects if a row is lost, two servers have written at once, or the cluster does not become whole by itself. */
+export const playRound = async (
+  cluster: Cluster,
+  chance: Chance,
+  { kinds, byAgents }: { readonly kinds: Kinds; readonly byAgents: boolean },
+  number: number,
+): Promise<Round> => {
+  const { hosts, aws } = cluster;
+  // The idle client is to be gone when another server writes. A host that is cut off cannot tell it.
+  const load = await startLoad(cluster, { idle: false, watchMs: 150 });
+  const { troubles = [], share = 0 } = kinds.standing ?? {};
+  const trouble = share > 0 && chance.happens(share) ? pick(chance, troubles) : undefined;
+  const troubled =
+    trouble &&
+    pick(
+      chance,
+      hosts.filter((host) => host !== load.writer),
+    );
+  const strikes = draw(
+    chance,
+    kinds,
+    hosts.filter((host) => host !== troubled),
+    load.writer,
+  ).slice(0, trouble ? 1 : 2);
+  const what = strikes
+    .map(({ fault, host, afterMs }) => {
+      const when = afterMs === 0 ? '' : `after ${(afterMs / 1_000).toFixed(1)} s `;
+      return `${when}${host === load.writer ? 'primary' : 'replica'} ${host.name}: ${fault.name}`;
+    })
+    .join('; ');
+  const during = trouble === undefined ? '' : `with ${trouble.name}, `;
+  process.stdout.write(`${number}. ${new Date().toISOString().slice(11, 19)} ${during}${what}: `);
+  const endTrouble = troubled && (await trouble.begin(cluster, troubled));
+  if (trouble !== undefined) await sleep(standingMs);
+  const forecast = await forecastOf(load.writer);
+  const expected = mustCommit({
+    forecast,
+    hosts: hosts.length,
+    trouble,
+    strikes: strikes.map(({ host, ...strike }) => ({ ...strike, isOnPrimary: host === load.writer })),
+  });
+  try {
+    await strike(cluster, load, strikes, chance, expected);
+  } finally {
+    await endTrouble?.();
+  }
+  // A primary may have resigned in the last moment of a fault, and be about to be fenced.
+  await load.untilAcknowledged(Date.now() + 3_000, hosts, repairMs);
+  await untilStreaming(hosts);
+  // A server that found its disk full tries again after a minute, and a rebuilt one may replay all the logs.
+  // The clients stop first: on a busy machine they write faster than a replica applies its backlog.
+  const seen = await load.stop(hosts, repairMs);
+  const broken = faultsOf(seen);
+  if (broken.length > 0) throw new Error(broken.join('; '));
+  await untilConverged(hosts, repairMs);
+  await untilAnswered(seen.writer, ['status'], 0, 'would be survived.', repairMs);
+  if (!byAgents) await untilTopologyIs(cluster, seen.writer);
+  const moved = seen.writer !== load.writer;
+  const { reason } = await topEpoch(aws);
+  console.log(`${(seen.outageMs / 1_000).toFixed(1)} s without a commit${moved ? `, ${reason}` : ''}`);
+  return {
+    what,
+    isSingle: strikes.length === 1 && trouble === undefined,
+    moved,
+    gapMs: seen.outageMs,
+    rows: seen.rows,
+    forecast,
+    expected,
+  };
+};
