@@ -219,7 +219,7 @@ export const withoutReplica = (
     : [
         {
           because: `${nameOfVoter(writer)} would lose its lease: ${renewal.because}; the role store does not answer`,
-          remedy: 'bring the other voters or the role store back: agent peers, agent doctor',
+          remedy: "start the other voters' agents, or restore this host's access to the role store",
         },
       ];
   const ends = run.ends && keeps && (snapshot.byAgents || facts.arbiter !== undefined);

@@ -84,7 +84,7 @@ const errantWal = ({ role, errant, rejoins }: Checked): Finding => {
     return ['pass', 'nothing that a replica has acknowledged', 'the agent rewinds or replaces this data'];
   return errant.length === 0
     ? ['pass', 'none', "compared with the primary's last report"]
-    : ['fail', errant.join(', '), 'the primary does not have it: agent explain says what happens next'];
+    : ['fail', errant.join(', '), 'the primary does not have it: agent rebuild --yes gives it up'];
 };
 
 const readOnly = ({ server, role }: Checked): Finding => [
