@@ -107,7 +107,15 @@ const open = ({ paths, env, signal, doing, onBug }: ImageOptions, spec: ImageSpe
   const cloud = { tag: notHere, release: notHere, prolong: notHere };
   const fence = { close: notHere, awaitsReplicas: notHere };
   const executors = {
-    ...makeExecutors({ ...ports, cloud, store: notHere, fence, kill: notHere, times: timings }),
+    ...makeExecutors({
+      ...ports,
+      cloud,
+      store: notHere,
+      fence,
+      kill: notHere,
+      times: timings,
+      secrets: () => [],
+    }),
     ...(paths.root === '/' ? {} : noArchives(paths.root)),
   };
   const ctx = { signal, deadlineMs: readTimeoutMs };

@@ -9,7 +9,6 @@ import { errantOf } from '../../engine/profile/bind.ts';
 import type { ServicePorts } from '../../engine/profile/profile.ts';
 import type { Clock } from '../../host/clock/port.ts';
 import type { StateHolder } from '../../host/state/holder.ts';
-import type { Units } from '../../host/units/port.ts';
 import { type AgentConfig, hasPeers } from '../../model/config.ts';
 import { OperatorError } from '../../model/errors.ts';
 import type { Facts } from '../../model/facts.ts';
@@ -17,64 +16,19 @@ import type { Overview } from '../../model/overview.ts';
 import type { PeerAnswer, PeerStatus } from '../../model/peer.ts';
 import { lastKnown } from '../../model/reading.ts';
 import { replicatedIn } from '../../model/replicated.ts';
-import type { UnitState } from '../../model/units.ts';
 import type { Serving } from '../../model/verdict.ts';
 import type { Peers } from '../../providers/peers/port.ts';
 import { overviewSamples } from '../../status/overview/health.ts';
 import { overviewOf, startingOverview } from '../../status/overview/index.ts';
 import { namedOf } from '../../status/overview/input.ts';
-import type { SeenService } from '../../status/overview/services.ts';
 import { type KeysReport, keysReport } from '../../status/reports/keys.ts';
 import type { RunningAgent } from '../agent.ts';
 import type { View } from '../http/view-port.ts';
 import { drillSettings } from '../operations/drill.ts';
 import { withServing } from './own-status.ts';
 import { StoreProbe } from './store-probe.ts';
+import { UnitStatusReader } from './units.ts';
 import { type ViewDeps, viewOf } from './view.ts';
-
-const readTimeoutMs = 3_000;
-
-type Agent = Pick<RunningAgent, 'config' | 'assembled'>;
-
-/** Reads the units of this host's services for the overview. A unit can fail between two cycles. */
-class UnitStatusReader {
-  readonly #agent: Agent;
-  readonly #units: Pick<Units, 'states'> | undefined;
-  #states: readonly UnitState[] = [];
-  #reading: Promise<void> | undefined;
-
-  constructor(agent: Agent, units: Pick<Units, 'states'> | undefined) {
-    this.#agent = agent;
-    this.#units = units;
-  }
-
-  /** The services that have a footprint, with their units as of the last `read`. */
-  get services(): readonly SeenService[] {
-    const { assembled, config } = this.#agent;
-    return (assembled?.services ?? []).flatMap(({ name, profile, footprint }) => {
-      if (footprint === undefined) return [];
-      const [unit] = footprint.units;
-      const state = this.#states.find((one) => one.name === unit);
-      const dependsOn = config.services[name]?.dependsOn ?? [];
-      return [{ name, profile, dependsOn, ...(unit === undefined ? {} : { unit }), ...(state && { state }) }];
-    });
-  }
-
-  /** Reads the units; concurrent callers share one query. Never rejects: a unit that could not be read is unknown. */
-  read(): Promise<void> {
-    this.#reading ??= this.#read().finally(() => {
-      this.#reading = undefined;
-    });
-    return this.#reading;
-  }
-
-  async #read(): Promise<void> {
-    const names = this.services.flatMap(({ unit }) => unit ?? []);
-    if (names.length === 0 || this.#units === undefined) return;
-    const limits = { signal: AbortSignal.timeout(readTimeoutMs), deadlineMs: readTimeoutMs };
-    this.#states = await this.#units.states(names, limits).catch(() => []);
-  }
-}
 
 export interface OverviewReaderDeps {
   readonly clock: Clock;

@@ -13,6 +13,7 @@ import type { ServiceConfig } from '../../model/config.ts';
 import { type AgentConfig, defaultParallelStages } from '../../model/config.ts';
 import { OperatorError } from '../../model/errors.ts';
 import type { Facts } from '../../model/facts.ts';
+import { givenSecrets } from '../../model/journal-excerpt.ts';
 import type { MemberList } from '../../model/membership.ts';
 import { type Known, lastKnown } from '../../model/reading.ts';
 import type { AgentState } from '../../model/state.ts';
@@ -116,6 +117,7 @@ const limitOf = ({
 export const createEngine = (options: EngineOptions): Engine => {
   const { adapters, state, config } = options;
   const { clock, files, units, seenUnits, packages, users, processes } = adapters;
+  let planned: Facts | undefined;
   const executors = makeExecutors({
     ...adapters,
     fence: withStopFence(sqlFence(adapters.sql), adapters),
@@ -123,12 +125,14 @@ export const createEngine = (options: EngineOptions): Engine => {
     cloud: options.ports.cloud,
     store: storeOf(options),
     times: config.timing,
+    secrets: () => givenSecrets(config, planned),
   });
   const limit = limitOf(options);
   return {
     inspect: (desired, ctx) =>
       inspect(desired, { files, units: seenUnits, packages, users, online: options.online }, ctx),
     plan: (desired, current, facts, grants) => {
+      planned = facts;
       const { state: before, at } = facts;
       const { watchedSince } = options;
       const turn = describeTicketHolder(facts);

@@ -4,7 +4,7 @@ import { counted } from '../../lib/style.ts';
 import type { OverviewService, Problem } from '../../model/overview.ts';
 import { awaitedStage, type StageResult } from '../../model/plan.ts';
 import { earlyEndHint, forgetAfterMs } from '../../model/program.ts';
-import { runCycle } from '../../model/remedies.ts';
+import { noAction, runCycle } from '../../model/remedies.ts';
 import { isStarting, type UnitState } from '../../model/units.ts';
 import type { Verdict } from '../../model/verdict.ts';
 import { goesOn, remedyOfCheck } from './remedies.ts';
@@ -18,6 +18,8 @@ export interface SeenService {
   readonly unit?: string;
   /** Its unit now, not at the last cycle. Absent if that could not be read. */
   readonly state?: UnitState;
+  /** The end of its journal, if it has ended by itself. */
+  readonly excerpt?: string;
 }
 
 export interface ServicesInput {
@@ -62,11 +64,16 @@ const restartsOf = ({ restarts, sub }: UnitState): number =>
 
 /** What is wrong with a unit that should run. Between two restarts systemd calls a unit `activating`. */
 const ofUnit = (
-  { name, profile }: SeenService,
+  { name, profile, excerpt }: SeenService,
   unit: UnitState,
   { now, foreground }: ServicesInput,
 ): ServiceCondition | undefined => {
-  const log = foreground ? 'read its output where agent up runs' : `journalctl -u ${unit.name} -n 30`;
+  const log = foreground
+    ? 'read its output where agent up runs'
+    : `the whole log: journalctl -u ${unit.name}`;
+  const cause = excerpt === undefined || foreground ? '' : `; ${excerpt}`;
+  const remedy = foreground ? log : `agent restart ${name} # after you have corrected that; ${log}`;
+  const wait = foreground ? log : `${noAction}, unless it exits; ${log}`;
   const restarts = counted(restartsOf(unit), 'restart');
   // During that script the result is `success`, however the last run ended.
   const hint =
@@ -74,21 +81,21 @@ const ofUnit = (
       ? `; if it exits with 0: ${earlyEndHint(foreground)}`
       : '';
   if (unit.active === 'failed')
-    return unhealthy('failed', 'fail', `${name} has failed (${unit.result})`, log);
+    return unhealthy('failed', 'fail', `${name} has failed (${unit.result})${cause}`, remedy);
   if (unit.active === 'activating' && (unit.restarts > 0 || !isStarting(unit)))
     return unhealthy(
       'failed',
       'fail',
-      `${name} has exited and waits for its next start, after ${restarts}`,
-      log + hint,
+      `${name} has exited and waits for its next start, after ${restarts}${cause}`,
+      remedy + hint,
     );
-  if (unit.active === 'activating') return unhealthy('starting', 'degraded', `${name} is starting`, log);
+  if (unit.active === 'activating') return unhealthy('starting', 'degraded', `${name} is starting`, wait);
   if (unit.active === 'inactive' || unit.active === 'deactivating')
     return unhealthy('stopped', 'fail', `${name} is stopped`, foreground ? log : 'agent once');
   const upMs = now - (unit.startedAt ?? 0);
   if (unit.restarts === 0 || upMs >= forgetAfterMs || unit.sub === 'exited') return undefined;
-  const because = `${name} has run for only ${roughly(upMs)}, after ${restarts}; it counts as steady after ${roughly(forgetAfterMs)}`;
-  return unhealthy('starting', 'degraded', because, log);
+  const because = `${name} has run for only ${roughly(upMs)}, after ${restarts}; it counts as steady after ${roughly(forgetAfterMs)}${cause}`;
+  return unhealthy('starting', 'degraded', because, wait);
 };
 
 const isUp = (unit: UnitState | undefined): boolean =>
@@ -168,7 +175,12 @@ const serviceConditionOf = (
     );
   if (unitProblem !== undefined) return unitProblem;
   if (unit !== undefined && state === undefined)
-    return unhealthy('unknown', 'unknown', `the state of ${unit} cannot be read`, `systemctl status ${unit}`);
+    return unhealthy(
+      'unknown',
+      'unknown',
+      `the state of ${unit} cannot be read`,
+      'systemctl daemon-reexec # if it lasts: systemd does not answer',
+    );
   const well = unit === undefined ? 'ready' : state?.sub === 'exited' ? 'finished' : 'running';
   return ofChecks(name, verdicts) ?? { state: well, health: 'pass', problems: [] };
 };

@@ -35,7 +35,10 @@ const services = `  store:
   web:
     profile: service
     depends_on: [store]
-    options: { command: sh, args: [-c, 'test ! -e /run/broken && exec sleep 10000'] }
+    options:
+      environment: { LOGIN: '\${secret.store}' }
+      command: sh
+      args: [-c, 'test ! -e /run/broken && exec sleep 10000; echo "error: $LOGIN was refused"; exit 1']
 `;
 
 describe('a host without a cluster', { timeout: 180_000 }, () => {
@@ -89,6 +92,15 @@ describe('a host without a cluster', { timeout: 180_000 }, () => {
     await sh('touch /run/broken; systemctl kill hostkeel-web');
     for (let look = 0; look < 4; look += 1)
       expect(await agent('status')).toMatch(/^1\n.*web +(failed|starting)/s);
+  });
+
+  it('quotes why a program exits, without its secret, and gives a remedy that works', async () => {
+    await untilStatus(/error: \[secret\] was refused.*remedy: agent restart web/s);
+    const said = await Promise.all(['status --verbose', 'explain', 'once'].map(agent));
+    expect([...said, await host().journal('hostkeel.service')].join()).not.toContain('Pa55');
+    await sh('rm /run/broken && agent restart web');
+    await untilStatus(/\nweb +(running|starting)/);
+    await sh('touch /run/broken; systemctl kill hostkeel-web');
   });
 
   it('names services that left, and removes them: the data only when asked twice, also without a daemon', async () => {

@@ -10,6 +10,7 @@ import { sqlFence } from '../../../src/host/fence/sql.ts';
 import type { Downloads } from '../../../src/host/http/port.ts';
 import { type StateHolder, stateHolder } from '../../../src/host/state/holder.ts';
 import type { Outcome, Plan } from '../../../src/model/plan.ts';
+import type { Secret } from '../../../src/model/secret.ts';
 import type { AgentState } from '../../../src/model/state.ts';
 import type { DesiredStage } from '../../../src/model/want.ts';
 import { FakeClock } from '../fakes/clock.ts';
@@ -73,7 +74,10 @@ export class EngineHost {
   readonly zone = new FakeDns();
   readonly dns = async () => this.zone;
 
+  secrets: readonly Secret[] = [];
+
   readonly executors = makeExecutors({
+    secrets: () => this.secrets,
     fence: sqlFence(this.sql),
     kill: serverKiller(this.units, this.processes),
     clock: this.clock,

@@ -78,7 +78,9 @@ export const servicesIn = (
     const unit = forced[name]?.unit;
     const dependsOn = name === 'web' ? ['db', 'cache'] : [];
     const seen = { name, profile: 'service', dependsOn, unit: unitOf(name).name };
-    return unit === 'unread' ? seen : { ...seen, state: unitOf(name, unit) };
+    if (unit === 'unread') return seen;
+    const excerpt = 'its journal ends: Error: listen EADDRINUSE :::8080';
+    return { ...seen, state: unitOf(name, unit), ...(unit?.restarts && { excerpt }) };
   });
   return overviewOf({
     ...input,

@@ -3,6 +3,7 @@
 import type { FencePorts } from '../../../failover/guard/fence.ts';
 import type { Clock } from '../../../host/clock/port.ts';
 import type { Units } from '../../../host/units/port.ts';
+import type { Secret } from '../../../model/secret.ts';
 import type { Dns } from '../../../providers/dns/port.ts';
 import type { Executors } from '../executor.ts';
 import { type CallPorts, callExecutors } from './calls.ts';
@@ -18,6 +19,7 @@ export interface ApplyPorts extends SoftwarePorts, CallPorts, Pick<FencePorts, '
   readonly units: Units;
   readonly dns: () => Promise<Dns>;
   readonly times: UnitTimes;
+  readonly secrets: () => readonly Secret[];
 }
 
 export const makeExecutors = (ports: ApplyPorts): Executors => ({

@@ -4,7 +4,9 @@ import type { Files } from '../../../host/files/port.ts';
 import type { JobResult, Units } from '../../../host/units/port.ts';
 import { changedKeys, isKeyFile } from '../../../lib/changed-keys.ts';
 import { OperatorError } from '../../../model/errors.ts';
+import { journalExcerpt, journalLines } from '../../../model/journal-excerpt.ts';
 import type { Once } from '../../../model/program.ts';
+import type { Secret } from '../../../model/secret.ts';
 import type { AgentState, LoadedRecord } from '../../../model/state.ts';
 import type { UnitState } from '../../../model/units.ts';
 import { type Executor, type Executors, type StepContext, type StepEffect, within } from '../executor.ts';
@@ -26,39 +28,16 @@ interface Deps {
   readonly files: Pick<Files, 'kept' | 'text'>;
   readonly clock: Clock;
   readonly times: UnitTimes;
+  /** To hide in what a unit has logged. */
+  readonly secrets: () => readonly Secret[];
 }
 
-/** systemd's own lines only say that the process ended. The cause is in the process's lines before them. */
-const bySystemd = (unit: string, line: string): boolean =>
-  line.startsWith(`${unit}: `) || /^(Starting|Started|Stopping|Stopped|Failed to start) /.test(line);
-
-/** Picks out error lines from the rest of a server's last output, such as stack traces and shutdown notes. */
-const isComplaint = (line: string): boolean =>
-  /\b(error|fatal|exception|panic)\b|Exception\b|Error:/i.test(line) && !/^\s*at /.test(line);
-
-/** Quotes the first errors: the first names the cause, and later ones its consequences. */
-const journalExcerpt = (unit: string, journal: readonly string[]): string => {
-  const own = journal.filter((line) => !bySystemd(unit, line));
-  const complaints = own.filter(isComplaint);
-  const excerpt = complaints.length > 0 ? complaints.slice(0, 3) : (own.length > 0 ? own : journal).slice(-3);
-  return excerpt.length === 0 ? 'its journal is empty' : `its journal ends: ${excerpt.join(' / ')}`;
-};
-
-/** Enough lines to find the cause in front of a few Java stack traces. */
-const JOURNAL_LINES = 200;
-const isFrame = (line: string): boolean => /^\s+(at |\.\.\. \d+ more)/.test(line);
-
-const lastLines = async (units: Units, unit: string, context: StepContext): Promise<readonly string[]> =>
-  (await units.journal(unit, JOURNAL_LINES, within(context, MANAGER_MS)))
-    .filter((line) => !isFrame(line))
-    .slice(-15);
-
-const failed = (what: string, job: JobResult): OperatorError => {
+const failed = ({ secrets }: Deps, what: string, job: JobResult): OperatorError => {
   const { unit } = job;
   const state = `${unit.active}, ${unit.sub}, result ${unit.result}`;
   return new OperatorError(
     job.result === 'timeout' ? 'tempfail' : 'failed',
-    `${what} of ${unit.name}: ${job.result} (${state}); ${journalExcerpt(unit.name, job.journal)}`,
+    `${what} of ${unit.name}: ${job.result} (${state}); ${journalExcerpt(unit.name, job.journal, secrets())}`,
     `journalctl -u ${unit.name}`,
   );
 };
@@ -97,6 +76,7 @@ const comesUp = ({ result, unit }: JobResult): boolean =>
 
 /** Records a start, or throws. A run-once program counts as having run even if it exits before its start is confirmed. */
 const started = async (
+  deps: Deps,
   verb: string,
   step: Start,
   job: JobResult,
@@ -105,46 +85,49 @@ const started = async (
   const record = rememberRun(step, job.unit.invocation);
   if (comesUp(job)) return { changed: true, record };
   if (step.once !== undefined && job.unit.active === 'failed') await context.record(record);
-  throw failed(verb, job);
+  throw failed(deps, verb, job);
 };
 
 const starting =
-  ({ units, times }: Deps): Executor<'unit.start'> =>
+  (deps: Deps): Executor<'unit.start'> =>
   async (step, context) => {
+    const { units, times } = deps;
     const { unit, cold, hot } = step;
     const before = await stateOf(units, unit, context);
     // The unit was started from outside, with the files of that time. The next pass determines what it has loaded.
     if (before.active === 'active') return { changed: true };
     const job = await units.start(unit, within(context, times.startTimeoutMs));
     if (cold !== undefined && hot !== undefined)
-      return started('start', { ...step, cold, hot }, job, context);
-    if (!comesUp(job)) throw failed('start', job);
+      return started(deps, 'start', { ...step, cold, hot }, job, context);
+    if (!comesUp(job)) throw failed(deps, 'start', job);
     return { changed: true };
   };
 
 const restarting =
-  ({ units, times }: Deps): Executor<'unit.restart'> =>
+  (deps: Deps): Executor<'unit.restart'> =>
   async (step, context) => {
+    const { units, times } = deps;
     const { unit } = step;
     const first = await units.restart(unit, within(context, times.stopTimeoutMs + times.startTimeoutMs));
     // A start limit reached with other files says nothing about these. Starting a failed unit resets the count.
     const isRefused = first.unit.active === 'failed' && first.unit.result === 'start-limit-hit';
     const job = isRefused ? await units.start(unit, within(context, times.startTimeoutMs)) : first;
-    return started('restart', step, job, context);
+    return started(deps, 'restart', step, job, context);
   };
 
 /** A reload that the process did not survive is a failure, also when Restart= has brought it back since. */
 const reloading =
-  ({ units, clock, times }: Deps): Executor<'unit.reload'> =>
+  (deps: Deps): Executor<'unit.reload'> =>
   async ({ unit, cold, hot }, context): Promise<StepEffect> => {
+    const { units, clock, times } = deps;
     const before = await stateOf(units, unit, context);
     const job = await units.reload(unit, within(context, times.reloadTimeoutMs));
-    if (job.result !== 'done') throw failed('reload', job);
+    if (job.result !== 'done') throw failed(deps, 'reload', job);
     await clock.sleep(RELOAD_WATCH_MS, context.signal);
     const after = await stateOf(units, unit, context);
     if (after.active !== 'active' || after.invocation !== before.invocation) {
       const journal = await units.journal(unit, 10, within(context, MANAGER_MS));
-      throw failed('reload', { result: 'the process did not survive it', unit: after, journal });
+      throw failed(deps, 'reload', { result: 'the process did not survive it', unit: after, journal });
     }
     return { changed: true, record: remember(unit, { cold, hot, invocation: after.invocation }) };
   };
@@ -159,10 +142,12 @@ const keysChangedIn = async (files: Deps['files'], path: string): Promise<readon
 };
 
 const rejecting =
-  ({ units, files }: Deps): Executor<'files.reject'> =>
+  ({ units, files, secrets }: Deps): Executor<'files.reject'> =>
   async ({ record, ask }, context) => {
     const excerpts = await Promise.all(
-      ask.map(async (unit) => journalExcerpt(unit, await lastLines(units, unit, context))),
+      ask.map(async (unit) =>
+        journalExcerpt(unit, await units.journal(unit, journalLines, within(context, MANAGER_MS)), secrets()),
+      ),
     );
     const keys = await Promise.all(record.changed.map((path) => keysChangedIn(files, path)));
     const named =
@@ -196,7 +181,7 @@ export const unitExecutors = (deps: Deps): Pick<Executors, Kinds> => {
     'unit.start': starting(deps),
     'unit.stop': async ({ unit }, context) => {
       const job = await units.stop(unit, within(context, times.stopTimeoutMs));
-      if (job.result !== 'done') throw failed('stop', job);
+      if (job.result !== 'done') throw failed(deps, 'stop', job);
       return { changed: true, record: forgetBoot(unit) };
     },
     'files.reject': rejecting(deps),

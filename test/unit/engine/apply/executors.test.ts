@@ -67,6 +67,16 @@ describe('units', () => {
     expect(host.state.loaded[unit]).toBeUndefined();
   });
 
+  it('a failed start hides the secrets that the program has printed', async () => {
+    host.secrets = [new Secret('web', '1', 'p@ss w0rd')];
+    host.units.put(unit, { active: 'failed' });
+    const journal = ['Error: cannot reach postgres://web:p%40ss%20w0rd@db/shop\u001b[0m'];
+    host.units.start = async () => ({ result: 'failed', unit: host.units.of(unit), journal });
+    expect((await run({ kind: 'unit.start', ...marks }))?.reason).toMatch(
+      /Error: cannot reach postgres:\/\/web:\[secret\]@db\/shop \[0m$/,
+    );
+  });
+
   it('a reload is proved by the same process half a second later', async () => {
     host.units.put(unit, { active: 'active', invocation: 'one' });
     await run({ kind: 'unit.reload', ...marks });
