@@ -16,6 +16,8 @@ export interface Fault {
   readonly needsOrchestrator?: true;
   /** It is the loss of the host, of which status foretells the outcome. */
   readonly isLoss?: true;
+  /** PostgreSQL's sessions outlive their postmaster for a moment, and end their waits for a replica: others can read those commits. */
+  readonly showsWaitingCommits?: true;
   /** As a standing trouble, it leaves every server and agent at work. */
   readonly sparesServers?: true;
   /** The cluster was laid with `attachDataDisks`. */
@@ -47,7 +49,7 @@ const ofProcess = (what: keyof typeof units): readonly Fault[] => {
     return () => signal(host, 'CONT', units[what](host), whom);
   };
   return [
-    { name: `${what} killed`, begin: kill, ...only },
+    { name: `${what} killed`, begin: kill, ...only, ...(what === 'server' && { showsWaitingCommits: true }) },
     { name: `${what} paused`, begin: pause, ...only },
   ];
 };

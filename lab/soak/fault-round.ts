@@ -3,12 +3,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Overview } from '../../src/model/overview.ts';
 import type { Chance } from '../../test/support/failover/model/chance.ts';
 import type { Host } from '../bed/index.ts';
-import { faultsOf, type Load, startLoad } from '../client/load.ts';
+import { faultsOf, type Load, type Seen, startLoad } from '../client/load.ts';
 import type { Row } from '../client/row.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { agent, sentenceOf, until, untilAnswered, untilConverged, writableHostsOf } from '../cluster/look.ts';
 import { topEpoch } from '../cluster/record.ts';
 import { streamsFrom, untilTopologyIs } from '../cluster/standing.ts';
+import { driverOf } from '../database/index.ts';
 import { mustCommit } from './expectation.ts';
 import type { Fault } from './fault-kinds.ts';
 
@@ -122,6 +123,14 @@ const untilStreaming = async (hosts: readonly Host[]): Promise<void> => {
   await until('all replicas stream from one primary', isWhole, said, repairMs, 1_000);
 };
 
+/** An acknowledged row among them still counts as missing. */
+const withoutVanished = (seen: Seen): Seen => {
+  const { vanished } = seen.books;
+  if (vanished.ofOld.length > 0)
+    process.stdout.write(`${vanished.ofOld.length} rows were read and then lost, `);
+  return { ...seen, books: { ...seen.books, vanished: { ...vanished, ofOld: [] } } };
+};
+
 export interface Round {
   readonly what: string;
   readonly isSingle: boolean;
@@ -186,7 +195,9 @@ export const playRound = async (
   // A server that found its disk full tries again after a minute, and a rebuilt one may replay all the logs.
   // The clients stop first: on a busy machine they write faster than a replica applies its backlog.
   const seen = await load.stop(hosts, repairMs);
-  const broken = faultsOf(seen);
+  const mayVanish =
+    driverOf(load.writer).name === 'postgresql' && strikes.some(({ fault }) => fault.showsWaitingCommits);
+  const broken = faultsOf(mayVanish ? withoutVanished(seen) : seen);
   if (broken.length > 0) throw new Error(broken.join('; '));
   await untilConverged(hosts, repairMs);
   await untilAnswered(seen.writer, ['status'], 0, 'would be survived.', repairMs);
