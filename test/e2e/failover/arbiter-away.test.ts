@@ -2,12 +2,12 @@
 
 import { expect, it, onTestFailed } from 'vitest';
 import type { Host } from '../../../lab/bed/index.ts';
-import { type Load, startLoad } from '../../../lab/client/load.ts';
+import { faultsOf, type Load, startLoad } from '../../../lab/client/load.ts';
 import { castOf, endMoved, onceAllowed, switchover } from '../../../lab/client/moved.ts';
 import { outageOf } from '../../../lab/client/pauses.ts';
 import { agentYaml, idOf } from '../../../lab/cluster/cluster.ts';
 import { slowCommits } from '../../../lab/cluster/held.ts';
-import { sentenceOf, until, untilAnswered } from '../../../lab/cluster/look.ts';
+import { sentenceOf, sql, until, untilAnswered } from '../../../lab/cluster/look.ts';
 import { topEpoch } from '../../../lab/cluster/record.ts';
 import { cluster, shareCluster } from '../../../lab/cluster/shared.ts';
 import {
@@ -16,6 +16,7 @@ import {
   primaryHostOf,
   settledCluster,
   streamsFrom,
+  untilTopologyIs,
 } from '../../../lab/cluster/standing.ts';
 import { operate } from '../../support/journey/steps.ts';
 
@@ -90,6 +91,17 @@ it('a recovery of a writable primary moves nothing, and blocks no later takeover
   );
   await load.untilAcknowledged(Date.now(), [target]);
   expect((await endMoved(cluster, "Orchestrator's own takeover", load)).writer).toBe(target);
+}, 300_000);
+
+it('a primary that a slow recovery has put below a replica leaves it, and keeps its clients', async () => {
+  const { writer, target } = await castOf(cluster);
+  const load = await startLoad(cluster);
+  await sql(writer, `CHANGE MASTER TO master_host = '${target.address}'; START SLAVE`);
+  await expect.poll(() => sql(writer, 'SHOW SLAVE STATUS'), { timeout: 60_000 }).toBe('');
+  const seen = await load.stop();
+  expect([seen.writer, faultsOf(seen)]).toEqual([writer, []]);
+  expect(seen.books.count.refused).toBe(0);
+  await untilTopologyIs(cluster, writer);
 }, 300_000);
 
 it("the remedy in the status ends the primary's downtime", async () => {

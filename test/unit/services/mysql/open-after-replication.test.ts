@@ -48,6 +48,16 @@ describe('a successor that applied all', () => {
   });
 });
 
+it.each([
+  ['drops a source that is a voter', '10.0.0.3', true],
+  ['keeps a source outside the cluster', '10.9.9.9', false],
+])('a writable primary %s', (_, host, isDropped) => {
+  const replication = replicating({ host, io: 'connecting' });
+  const server = by.server('i-1', { blank: false, readOnly: false, replication });
+  const list = stagesOf(living('i-1'), by.observed('i-1', { server }))[1].wants;
+  expect(told(list).includes('mysql/role/sql.run/no-source')).toBe(isDropped);
+});
+
 describe('a successor that did not', () => {
   it('is neither reset nor made writable: that would lose what it received', () => {
     const list = wants({ received: 'pending', relay });

@@ -169,6 +169,19 @@ const accountWants = (context: RoleContext): readonly Want[] => {
   return [isLossless(context) ? notAfter(step, facts.at.mono + commitMs) : step];
 };
 
+/**
+ * A recovery that was past its hook at an election may put the new primary below a replica. Orchestrator would see co-masters, and the
+ * primary could not be reactivated. A takeover repoints only a server that is read-only.
+ */
+const leaveReplica = ({ stage, input, dialect, present }: RoleContext): readonly Want[] => {
+  const { role, server } = present;
+  const voters = role.voters.kind === 'agreed' ? role.voters.entry.members : [];
+  const source = voters.find(({ address }) => address === server.replication?.host);
+  if (source === undefined || server.readOnly) return [];
+  const because = `this primary was set to replicate from ${nameOfVoter(source)}`;
+  return [sql(stage, 'no-source', input.options.socket, dialect.resetReplication, because)];
+};
+
 export const serveWants = (context: RoleContext, epoch: number, noted: boolean): readonly Want[] => {
   if (isStalled(context.present.server) && emptyReplicas(context).length > 0)
     return [fenceWant(context, noReplica)];
@@ -176,6 +189,7 @@ export const serveWants = (context: RoleContext, epoch: number, noted: boolean):
     ...(noted ? [] : [noteActivation(context.facts, context.present.role, epoch, 'open')]),
     ...unfence(context),
     ...primaryWaitingWants(context),
+    ...leaveReplica(context),
     ...lostAckWants(context),
     ...accountWants(context),
   ];
