@@ -17,7 +17,14 @@ const deleteState = (service: string, because: string): Want => {
   const argv = ['/bin/rm', '-rf', '--', paths.raft, ...database];
   return {
     kind: 'do',
-    step: { id: `${service}/command.run/forget`, kind: 'command.run', argv, timeoutMs: 60_000, because },
+    step: {
+      id: `${service}/command.run/forget`,
+      kind: 'command.run',
+      argv,
+      timeoutMs: 60_000,
+      because,
+      logged: true,
+    },
   };
 };
 
@@ -52,8 +59,8 @@ const failedStarts = 5;
 
 /**
  * Orchestrator does not sync its snapshots, and exits if it can load none, as after a power loss. A blank follower gets all back from
- * the leader, but a blank majority would lead (both recorded). So the others must be a quorum by themselves. It happens once in a boot:
- * a second failure has another cause.
+ * the leader, but a blank majority would lead (both recorded). So the others must be a quorum by themselves. A failure before it
+ * has been in the quorum again has another cause, so it is not repeated in that boot.
  */
 export const repairWants = (
   service: string,
@@ -62,6 +69,9 @@ export const repairWants = (
   { members }: VotersEntry,
 ): readonly Want[] => {
   const [noted, boot] = [raftResetNote(service), facts.host.bootId];
+  const isBack = raftReport.decode(facts.published?.[service]).raft?.quorum === true;
+  if (isBack && noted.read(facts.state).boot !== undefined)
+    return [note(service, noted.key, { notes: noted.clear() }, 'Orchestrator is in the quorum again')];
   const keepsFailing =
     unit.kind === 'known' && unit.value.active === 'failed' && unit.value.restarts >= failedStarts;
   if (!keepsFailing || noted.read(facts.state).boot === boot) return [];
@@ -71,7 +81,8 @@ export const repairWants = (
       raftReport.fresh(status, service).raft?.quorum === true,
   );
   if (inQuorum.length < quorumOf(members.length)) return [];
-  const because = "Orchestrator fails at each start, and raft's leader has its state";
+  const because =
+    "Orchestrator fails at each start, so its database and raft log are deleted: raft's leader has them";
   return [
     deleteState(service, because),
     note(service, noted.key, { notes: noted.write({ boot }) }, because),

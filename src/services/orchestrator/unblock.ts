@@ -121,7 +121,7 @@ const enableRecoveries = (api: Api, { roles, at }: Facts): Change => ({
 
 const endDowntime = (api: Api, host: string, port: number): Change => ({
   path: `end-downtime/${host}/${port}`,
-  sentence: `${host} is not in downtime`,
+  sentence: `${host} is out of downtime`,
   isDone: async () => {
     const server = (await serversOf(api)).find(({ Key }) => keyOf(Key) === `${host}:${port}`);
     if (server === undefined || !isPlain(host))

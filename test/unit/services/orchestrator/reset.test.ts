@@ -28,6 +28,16 @@ it('the state is deleted once in a boot, when systemd has given up', () => {
   expect(isDeleted({}, { active: 'active' })).toBe(false);
 });
 
+it('the state may be deleted again once Orchestrator has been in the quorum', () => {
+  const stepsWith = (quorum: boolean) =>
+    wants(
+      facts({ ...resetIn(facts().host.bootId), published: { orchestrator: { raft: { quorum } } } }),
+      nothingSeen,
+    ).filter((want) => want.includes('raft-reset'));
+  expect(stepsWith(true)).toEqual(['do orchestrator/state.note/orchestrator.raft-reset']);
+  expect(stepsWith(false)).toEqual([]);
+});
+
 it.each([
   ['is silent', silent(3)],
   ['is outside the quorum', peer(3, false)],
