@@ -42,6 +42,16 @@ export interface Announcement {
   readonly due?: number;
 }
 
+/** What an operator has ordered in the arbiter, as an agent last read it there. */
+export interface ArbiterOrders {
+  /** When, Unix ms. No role rests on it: the newest reading only decides whether the agents vote. */
+  readonly at: number;
+  /** Recoveries are disabled. */
+  readonly disabled?: true;
+  /** The primary at this address is not to be replaced. */
+  readonly spared?: { readonly address: string; readonly because: string };
+}
+
 /** This agent's part in the election. */
 export interface Election {
   readonly elects: Elects;
@@ -51,7 +61,9 @@ export interface Election {
   readonly hasSeenPrimary: boolean;
   /** All hosts seem to have booted: no agent has seen a primary, and the arbiter has yet to answer this one. */
   readonly isColdStart?: true;
-  /** The operator's order that forbids a failover, as the arbiter last reported it. */
+  /** The newest that any agent has read. */
+  readonly orders?: ArbiterOrders;
+  /** Why they forbid a failover. */
   readonly forbidden?: string;
   readonly outage?: Outage;
   /** Absent while a primary takes writes. */
@@ -67,6 +79,7 @@ export interface Ballot {
   readonly noPrimarySeen?: true;
   /** The highest epoch whose announcement it has made, or may have heard. Absent: an older agent. */
   readonly announced?: number;
+  readonly orders?: ArbiterOrders;
 }
 
 /** An operator's order that the agents move the primary. It is valid while its agent publishes it. */

@@ -4,6 +4,7 @@ import { nameOfVoter, quorumOf } from '../../cluster/members/digest.ts';
 import { clusterPause } from '../../cluster/pause.ts';
 import { raftReport } from '../../cluster/reports/raft.ts';
 import type { Block, DrillSettings } from '../../model/drill.ts';
+import type { Election } from '../../model/election.ts';
 import { lastKnown } from '../../model/reading.ts';
 import { enableRecoveries, endDowntime, restoreAccess } from '../../model/remedies.ts';
 import type { Voter } from '../../model/roles.ts';
@@ -76,23 +77,28 @@ export const withoutArbiter = (snapshot: SwitchoverSnapshot): Block | undefined 
 };
 
 /** The election remembers only the words of a ban. */
-const liftBan = (ban: string, primary: Voter): string => {
+const liftBan = (ban: string, primary: Pick<Voter, 'address'>): string => {
   if (ban.includes('downtime')) return endDowntime(primary.address);
   return ban.includes('disabled') ? enableRecoveries(false) : 'change that option';
 };
 
-/**
- * An operator's ban on recoveries, which the agents obey even while Orchestrator is unreachable. A pause is reported separately.
- */
-const forbidden = ({ facts, view, writer }: DrillSnapshot): readonly Objection[] =>
-  facts.election?.forbidden === undefined || view.enabled === false
+/** An operator's ban on recoveries, which the agents obey even while Orchestrator is unreachable. */
+export const bansOf = (
+  election: Election | undefined,
+  primary: Pick<Voter, 'address'>,
+): readonly Objection[] =>
+  election?.forbidden === undefined
     ? []
     : [
         {
-          because: `the agents would not elect a primary: ${facts.election.forbidden}`,
-          remedy: `${liftBan(facts.election.forbidden, writer)} # if Orchestrator is down, start it first`,
+          because: `the agents would not elect a primary: ${election.forbidden}`,
+          remedy: `${liftBan(election.forbidden, primary)} # if Orchestrator is down, start it first`,
         },
       ];
+
+/** A pause is reported separately. */
+const forbidden = ({ facts, view, writer }: DrillSnapshot): readonly Objection[] =>
+  view.enabled === false ? [] : bansOf(facts.election, writer);
 
 /** Why Orchestrator would not recover a dead primary. */
 const unrecovered = (

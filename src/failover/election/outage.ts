@@ -18,6 +18,7 @@ import type { ServerReport } from '../role/server-report.ts';
 import { serverReport } from '../role/server-report.ts';
 import { peerOf } from '../role/voters.ts';
 import type { ElectionInput } from './input.ts';
+import { banOn, trackOrders } from './orders.ts';
 
 /** How long each cause must have lasted before an agent votes, ms. */
 export const patienceMs = {
@@ -114,21 +115,6 @@ const outageOf = (before: Outage | undefined, seen: Seen, cause: OutageCause, la
   return { epoch: top.epoch, since: last?.since ?? began, cause, causeSince };
 };
 
-/**
- * Why an operator's settings forbid a failover. They are remembered while the arbiter is unreachable, unless the agents
- * themselves disabled its recoveries for a pause.
- */
-const forbiddenBy = (before: Election | undefined, { input, address }: Seen): string | undefined => {
-  if (input.arbiter === undefined) return undefined;
-  const pause = lastKnown(input.roles)?.value.pauses?.at(-1);
-  const remembered = pause === undefined || pause.lifted ? before?.forbidden : undefined;
-  if (input.arbiter.kind === 'unknown') return remembered;
-  const { enabled, servers } = input.arbiter.value;
-  if (enabled === undefined) return remembered;
-  if (!enabled) return 'recoveries are disabled';
-  return servers.find((server) => server.address.host === address)?.spared;
-};
-
 /** The arbiter has not answered since this agent started, and no other agent has seen a primary either. */
 const awaitsArbiter = (before: Election | undefined, { arbiter, peers }: ElectionInput): boolean =>
   (before === undefined || before.isColdStart === true) &&
@@ -159,7 +145,8 @@ export const trackElection = (tracked: Tracked | undefined, snapshot: ElectionIn
     return undefined;
   const [before, seen, { mono }] = [tracked?.election, seenOf(snapshot, record, top), snapshot.at];
   const votes = newestVoters(record)?.members.some(({ instance }) => instance === snapshot.self) === true;
-  const forbidden = forbiddenBy(before, seen);
+  const orders = trackOrders(before?.orders, snapshot, seen.address);
+  const forbidden = banOn(orders, seen.address);
   const hasSeenPrimary = before?.hasSeenPrimary === true || seen.report?.readOnly === false;
   const isColdStart = !hasSeenPrimary && awaitsArbiter(before, snapshot) && !isUnderWay(snapshot, opened);
   const cause = causeOf(seen);
@@ -170,6 +157,7 @@ export const trackElection = (tracked: Tracked | undefined, snapshot: ElectionIn
     hasSeenPrimary,
     announcement: trackAnnouncement(before?.announcement, snapshot, record, top),
     ...(isColdStart ? { isColdStart } : {}),
+    ...(orders && { orders }),
     ...(forbidden === undefined ? {} : { forbidden }),
     ...(!isServed && { lastReports: keepReports(before?.lastReports ?? {}, snapshot, record, opened) }),
   };
@@ -189,10 +177,11 @@ export const trackElection = (tracked: Tracked | undefined, snapshot: ElectionIn
 };
 
 /** The vote that this agent publishes. */
-export const ballotOf = ({ outage, hasSeenPrimary, announcement }: Election): Ballot => ({
+export const ballotOf = ({ outage, hasSeenPrimary, announcement, orders }: Election): Ballot => ({
   ...(outage?.votedAt === undefined ? {} : { lost: outage.epoch }),
   ...(hasSeenPrimary ? {} : { noPrimarySeen: true }),
   ...(announcement && { announced: announcement.heard }),
+  ...(orders && { orders }),
 });
 
 /** The cluster has had a primary, and has no writable one now or is ordered to move it. */

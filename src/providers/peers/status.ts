@@ -29,6 +29,11 @@ const hasTexts = (v: unknown, ...names: readonly string[]): boolean =>
 
 const areNames = isAbsentOr((v) => Array.isArray(v) && v.every(isText));
 
+const areOrders: Check = (v) =>
+  isFields(v) &&
+  typeof v.at === 'number' &&
+  (v.spared === undefined || hasTexts(v.spared, 'address', 'because'));
+
 const isTime: Check = (v) => isCount(v) && !Number.isNaN(new Date(Number(v)).getTime());
 const areScheduled = isAbsentOr(
   (v) =>
@@ -100,7 +105,9 @@ const fields: { readonly [K in Exclude<keyof PeerStatus, keyof typeof shown>]-?:
   holder: (v) => v === undefined || (isFields(v) && isText(v.instance) && isText(v.server)),
   paused: (v) => v === undefined || v === true,
   failedSwitchover: (v) => v === undefined || isCount(v),
-  ballot: isAbsentOr((v) => isFields(v) && [v.lost, v.announced].every(isAbsentOr(isCount))),
+  ballot: isAbsentOr(
+    (v) => isFields(v) && [v.lost, v.announced].every(isAbsentOr(isCount)) && isAbsentOr(areOrders)(v.orders),
+  ),
   notice: isAbsentOr(
     (v) => isFields(v) && isText(v.kind) && isAbsentOr(isText)(v.action) && Number.isSafeInteger(v.time),
   ),

@@ -1,8 +1,10 @@
 /** A cluster with one primary: who writes, who streams, and what its loss would cost. Pure. */
 
 import { quorumOf } from '../../cluster/members/digest.ts';
+import { clusterPause } from '../../cluster/pause.ts';
 import { activationOf, highestClaim } from '../../cluster/record/epochs.ts';
 import { newestVoters } from '../../cluster/voters/listed.ts';
+import { bansOf } from '../../failover/drill/blocks.ts';
 import { statusesOf } from '../../failover/switchover/snapshot.ts';
 import { lastKnown } from '../../model/reading.ts';
 import { docPage, noAction } from '../../model/remedies.ts';
@@ -55,6 +57,15 @@ const withoutWrites = (primary: Server, servers: readonly Server[], voters: numb
     problems: [],
   };
 };
+
+/** An operator's order that keeps a primary without writes from being replaced. A pause is reported separately. */
+const banProblems = ({ facts }: OverviewInput, { host }: Server): ClusterSummary['problems'] =>
+  clusterPause(facts.roles, facts.at) === undefined
+    ? bansOf(facts.election, { address: host.member.address ?? host.member.id }).map((ban) => ({
+        ...ban,
+        severity: 'fail',
+      }))
+    : [];
 
 /** The summary during a failover or switchover; undefined at other times. */
 const moving = (
@@ -222,7 +233,8 @@ export const evaluateReplicated = (
   const durability = seen && evaluateClusterDurability(seen);
   const steady = (): ClusterSummary => {
     if (primary === undefined || durability === undefined) return withoutPrimary(input, top?.holder.instance);
-    if (!primary.serves) return withoutWrites(primary, servers, voting.length);
+    if (!primary.serves)
+      return { ...withoutWrites(primary, servers, voting.length), problems: banProblems(input, primary) };
     return withWrites(primary, replicas, survivalOf(input, voters, voting.length), service, durability);
   };
   const awaiting = primary && durability?.awaitsReplica && awaitingReplica(primary, voters, service);

@@ -147,4 +147,20 @@ describe('an operator’s ban on failover holds the vote back', () => {
     expect(votesAt(by.silent('i-1'), more)).toBeUndefined();
     expect(votesAt(by.silent('i-1'), () => ({ arbiter: view({}) }))).toBe(4);
   });
+
+  it.each<[string, number, object, number | undefined]>([
+    ['a downtime, until another agent has read its end', 1_500, {}, 5],
+    ['a downtime, if the other agent has not read Orchestrator since', -1_000, {}, undefined],
+    ['what only another agent has read', 1_500, { disabled: true }, undefined],
+    ['no downtime of another primary', 1_500, { spared: { address: '10.9.9.9', because: 'downtime' } }, 5],
+  ])('%s', (_, afterMs, order, second) => {
+    const inDowntime = view({ servers: [seen('i-1', undefined, { spared: 'the primary is in downtime' })] });
+    const ballot = { orders: { at: by.now.wall + afterMs, ...order } };
+    const other = { instance: 'i-3', address: by.addressOf('i-3'), status: by.peerStatus('i-3', { ballot }) };
+    const more = (now: number) =>
+      now < 2
+        ? { arbiter: inDowntime }
+        : { arbiter: unknown<ArbiterView>('it is stopped'), peers: [by.silent('i-1'), other] };
+    expect(votesAt(by.silent('i-1'), more)).toBe(second);
+  });
 });

@@ -38,6 +38,22 @@ const withReasons = (host: forced.Forced, reasons: Partial<Reasons>): forced.For
   status: { ...host.status, reasons: { stages: [], verdicts: [], ...reasons } },
 });
 
+it('a downtime that keeps the agents from replacing a lost primary is named, with its end', () => {
+  const election = {
+    elects: 'backstop',
+    hearsPrimary: true,
+    hasSeenPrimary: true,
+    forbidden: 'the primary is in downtime',
+  } as const;
+  expect(
+    overviewIn({ self: 'i-2', hosts: { 'i-1': 'silent' }, facts: { election } }).problems,
+  ).toContainEqual({
+    severity: 'fail',
+    because: 'the agents would not elect a primary: the primary is in downtime',
+    remedy: expect.stringMatching(`^agent orchestrator end-downtime ${by.addressOf('i-1')} `),
+  });
+});
+
 describe('no remedy only looks', () => {
   it('in any of the known states', () => {
     expect(forced.overviews().flatMap(([, overview]) => onlyLooking(overview))).toEqual([]);
