@@ -17,10 +17,14 @@ import {
 const ways = `empty() { truncate --size=0 "$@"; }
 cut() { for f; do truncate --size=$(($(stat -c %s $f) * 2 / 3)) $f; done; }
 zero() { for f; do size=$(stat -c %s $f); empty $f; truncate --size=$size $f; done; }
-lose() { rm "$@"; }`;
+lose() { rm "$@"; }
+pad() { truncate --size=+4096 "$@"; }`;
 
 const eachWay = (...files: readonly string[]) =>
   files.flatMap((file) => ['empty', 'cut', 'zero', 'lose'].map((way) => `${way} ${file}`));
+
+/** It is synced at each commit, so only what was appended since can be torn. */
+const newestLog = 'pad $(tail -n 1 binlog.index)';
 
 const own = (way: string) => `${way} /var/lib/hostkeel/*.json`;
 
@@ -29,6 +33,7 @@ const tears = {
   mariadb: {
     crashes: [
       ...eachWay('master.info', 'relay-log.info', 'relay.index', 'relay.0*'),
+      newestLog,
       `sed -i s/${secrets.replication}/former/ master.info`,
     ],
     boots: [
@@ -38,7 +43,14 @@ const tears = {
     ],
   },
   mysql: {
-    crashes: ['empty relay.0*', 'cut relay.0*', 'zero relay.0*', 'empty relay.index', 'cut relay.index'],
+    crashes: [
+      'empty relay.0*',
+      'cut relay.0*',
+      'zero relay.0*',
+      'empty relay.index',
+      'cut relay.index',
+      newestLog,
+    ],
     boots: ['zero *.index', 'lose relay.0*; cut binlog.index'],
   },
   postgresql: {
