@@ -33,6 +33,13 @@ export const standingTroubles: readonly Fault[] = [
       return () => host.run(['agent', 'resume']);
     },
   },
+  {
+    name: 'a paused agent',
+    async begin(_, host) {
+      await host.run(['agent', 'pause', '--reason', 'not to be promoted']);
+      return () => host.run(['agent', 'resume']);
+    },
+  },
   { name: 'a full replica', begin: ofDisk('fill'), needsDisk: true },
   { name: 'a stalled replica', begin: ofDisk('stall'), needsDisk: true },
   {

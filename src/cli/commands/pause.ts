@@ -59,7 +59,8 @@ export const command: Command = {
   usage: ['[--reason TEXT] [--for DURATION]', '--cluster --for DURATION [--reason TEXT]'],
   about:
     'A paused agent makes no changes, but still records hook events and reports health. It also still\n' +
-    'fences a server that must not take writes. Without --for, the pause lasts until agent resume.\n\n' +
+    'fences a server that must not take writes, and moves a replica to a new primary. Without --for,\n' +
+    'the pause lasts until agent resume.\n\n' +
     'With --cluster, a dead primary is not replaced and no bookie re-replicates lost copies, on any host.\n' +
     'That pause expires on time even if this host is gone. Exits 69 if it cannot be recorded (no quorum,\n' +
     'or the role store is unreachable), 75 if it is recorded but not in effect within 20 s.',

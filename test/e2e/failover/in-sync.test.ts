@@ -52,6 +52,18 @@ describe.each([
     });
   });
 
+  it('commits through a replica whose agent is paused, after the agents have elected the other', async () => {
+    await underLoad(cluster, async (load, [primary, paused, other]) => {
+      await paused.run(['agent', 'pause', '--reason', 'not to be promoted']);
+      if (server === 'mariadb') await paused.run(['systemctl', 'stop', 'orchestrator']);
+      await untilAnswered(primary, ['status'], 1, 'would be survived');
+      await primary.pullPlug();
+      await load.untilAcknowledged(Date.now(), [other], 90_000);
+      await paused.run(['agent', 'resume']);
+      await primary.boot();
+    });
+  });
+
   it.each(['in maintenance', 'without an applier'] as const)(
     'commits through a replica that has left the set %s, once the other is lost',
     async (how) => {

@@ -100,10 +100,12 @@ const witnessSteps = (context: Context, note: WitnessNote | undefined): readonly
   note === undefined
     ? []
     : [
-        noteStep(
-          context,
-          witnessNote(context.input.service).write(inIncarnation(context.facts, note)),
-          'it vouches for the commits that it acknowledges',
+        evenPaused(
+          noteStep(
+            context,
+            witnessNote(context.input.service).write(inIncarnation(context.facts, note)),
+            'it vouches for the commits that it acknowledges',
+          ),
         ),
       ];
 
@@ -175,10 +177,16 @@ const streamingWants = (context: Context, { writer, epoch }: Decided<'follow'>):
       ? [untilStreaming(context, primary)]
       : repairWants(context, obstacle);
   const note = noteFromRecord(context) === undefined ? nextNote(context, primary) : undefined;
+  const attaching = attachSteps(context, primary.address, because);
+  // A pause does not hold a drain back, and so not its end: commits may wait for this replica.
+  const endsDrain =
+    server.isDrained &&
+    !isUnattached(facts, input.service) &&
+    !server.overridden.includes('primary_conninfo');
   const steps = [
     ...returnedWants(context, false),
     ...witnessSteps(context, note),
-    ...attachSteps(context, primary.address, because),
+    ...(endsDrain ? attaching.map(evenPaused) : attaching),
   ];
   if (steps.length > 0 || !server.streams) return [...steps, untilStreaming(context, primary)];
   const catchingUp = {

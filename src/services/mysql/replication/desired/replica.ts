@@ -9,7 +9,7 @@ import type { Want } from '../../../../model/want.ts';
 import { witnessNote } from '../../../common/replication/notes.ts';
 import { waitsToSwitch } from '../../accounts/rules.ts';
 import { loginTag } from '../../accounts/wanted.ts';
-import { note, sql, waitFor } from '../../desired/steps.ts';
+import { evenPaused, note, sql, waitFor } from '../../desired/steps.ts';
 import {
   astrayNote,
   drainNote,
@@ -25,6 +25,7 @@ import type { ReplicationState } from '../../observed.ts';
 import { isDelayed, wantedDelay } from '../../readers/choice.ts';
 import { ownStopWants } from '../../readers/turning.ts';
 import { sourceTls, wrongTls } from '../../tls/replication.ts';
+import { notesOf } from '../durability.ts';
 import { attachWants, isLossless, stillWitness } from './acknowledging.ts';
 import { applyWants } from './apply-received.ts';
 import { isAtTornEnd, isCaughtUp, needsData, resetName, resetOf } from './broken.ts';
@@ -221,6 +222,12 @@ const whySetUp = (follow: ReplicaContext, noted: Following): string | undefined 
     : undefined;
 };
 
+/** A pause does not hold a drain back, and so not its end: commits may wait for this replica. */
+const endingDrain = (follow: ReplicaContext, wants: readonly Want[]): readonly Want[] =>
+  notesOf(follow.facts, follow.input.service).drain?.resumes
+    ? wants.map((want) => (want.kind === 'do' ? evenPaused(want) : want))
+    : wants;
+
 const waitToRun = ({ input, decision, present }: ReplicaContext, more?: string): Want => {
   const { replication } = present.server;
   const { writer, address } = decision;
@@ -316,10 +323,13 @@ const whileFollowing = (
   }
   if (!isAnswered && isStranded(follow)) return resume(follow, credential, fruitless);
   if (isDrainObsolete(follow))
-    return reconfigure(
+    return endingDrain(
       follow,
-      credential,
-      'replication was stopped for a failover, but the primary did not change',
+      reconfigure(
+        follow,
+        credential,
+        'replication was stopped for a failover, but the primary did not change',
+      ),
     );
   // No start if it ran in this epoch: a takeover stops its successor, and a start would delete the successor's relay log.
   if (!bothThreadsStopped(replication) || noted.epoch === epoch) return [waitToRun(follow)];
@@ -361,7 +371,8 @@ export const replicationWants = (follow: ReplicaContext): readonly Want[] => {
   const noted = followingNote(input.service).read(facts.state);
   if (noted.epoch === follow.decision.epoch && !isHere(follow)) return repointedWants(follow, credential);
   const because = whySetUp(follow, noted);
-  if (because !== undefined) return errantWants(follow) ?? setUp(follow, credential, because);
+  if (because !== undefined)
+    return errantWants(follow) ?? endingDrain(follow, setUp(follow, credential, because));
   if (!hasNewPassword(follow, credential, noted)) return whileFollowing(follow, credential, noted);
   const again = isLossless(follow) ? reconfigure : setUp;
   return errantWants(follow) ?? again(follow, credential, 'the replication password has changed');
