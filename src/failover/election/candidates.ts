@@ -12,6 +12,9 @@ const isPaused = (input: RoleInput, instance: string): boolean =>
 const isBlank = (input: RoleInput, instance: string): boolean =>
   instance === input.self.instance ? input.local.blank : freshServer(input, instance).blank !== false;
 
+const isNearlyFull = (input: RoleInput, instance: string): boolean =>
+  (instance === input.self.instance ? input.local : freshServer(input, instance)).nearlyFull === true;
+
 /** Whether an operator has excluded the server from promotion in the arbiter. */
 const isBarred = ({ arbiter }: RoleInput, address: string): boolean =>
   arbiter?.kind === 'known' &&
@@ -66,6 +69,7 @@ export const candidatesOf = (
       !complete.includes(one),
       // What only one replica has beyond all that was received is errant.
       one !== primary && complete.some((other) => !contains(holds(other), one.executed ?? '')),
+      isNearlyFull(input, one.voter.instance),
       !received.every((set) => contains(one.executed ?? '', set)),
     ].map(Number);
   return able

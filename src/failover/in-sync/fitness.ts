@@ -1,4 +1,5 @@
 /** Whether a replica should acknowledge commits, as its own agent sees it (the in-sync rule in docs/internals/protocol.md). Pure. */
+import type { Room } from '../disk/decide.ts';
 import { successorLagSeconds } from '../role/voters.ts';
 
 /** A replica that lags more leaves the set, s. It returns once a successor may lag as much. */
@@ -15,7 +16,7 @@ export interface ReplicaState {
   readonly streams: boolean;
   /** Undefined unless it receives and applies. */
   readonly lagSeconds: number | undefined;
-  readonly freeBytes: number | undefined;
+  readonly room: Room | undefined;
 }
 
 /** A change of the text wakes the other agents, so it holds no figure. */
@@ -35,11 +36,11 @@ export const whyUnfit = ({
   isOutdated,
   streams,
   lagSeconds,
-  freeBytes,
+  room,
 }: ReplicaState): keyof typeof reasons | undefined => {
   if (passive !== undefined)
     return isOutdated && streams && lagSeconds !== undefined ? 'outdated' : 'passive';
-  if (freeBytes !== undefined && freeBytes < leastFreeBytes) return 'full';
+  if (room !== undefined && room.freeBytes < leastFreeBytes) return 'full';
   if (!streams) return 'disconnected';
   if (lagSeconds === undefined) return 'halted';
   return lagSeconds > (isMuted ? successorLagSeconds : inSyncLagSeconds) ? 'behind' : undefined;

@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import * as z from 'zod';
 import { lastActivated } from '../../../cluster/record/epochs.ts';
 import type { BaseFacts, ProfileInput } from '../../../engine/profile/profile.ts';
+import { isNearlyFull } from '../../../failover/disk/decide.ts';
 import { decideInSync, type InSyncDecision, type PrimaryState } from '../../../failover/in-sync/decide.ts';
 import { type ReplicaState, whyUnfit } from '../../../failover/in-sync/fitness.ts';
 import { setToKeep } from '../../../failover/in-sync/follow.ts';
@@ -79,6 +80,7 @@ export const publishInSync = (input: Input, facts: BaseFacts, { mute, replica }:
   const isAsked = set?.muted.includes(lastKnown(facts.identity)?.value.instance ?? '') === true;
   return serverReport.write({
     inSync: { ...(set && { set }), ...(isAsked && mute && { mute }), ...(unfit !== undefined && { unfit }) },
+    ...(replica?.room && isNearlyFull(replica.room) && { nearlyFull: true }),
   });
 };
 

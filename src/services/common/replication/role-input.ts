@@ -37,6 +37,7 @@ export const roleInputOf = (input: ProfileInput<unknown>, facts: Facts, own: OfD
     ...own.local,
     ...sinceOf(facts.writability?.[input.service]),
     ...(serverReport.own(facts, input.service).lacks.length > 0 && { unequipped: true }),
+    ...(serverReport.own(facts, input.service).nearlyFull && { nearlyFull: true }),
   },
   roles: facts.roles,
   voters: decideVoters(facts, input.config),

@@ -246,7 +246,7 @@ const replicaOf = ({ server, role, observed }: Present): OwnServer['replica'] =>
         passive: role.local.passive,
         streams: server.streams,
         lagSeconds: server.isReplayPaused ? undefined : server.lagSeconds,
-        freeBytes: memberDiskOf(observed)?.totalBytes ? memberDiskOf(observed)?.freeBytes : undefined,
+        room: memberDiskOf(observed)?.totalBytes ? memberDiskOf(observed) : undefined,
       }
     : undefined;
 

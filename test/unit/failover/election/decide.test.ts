@@ -58,3 +58,17 @@ it('a passive voter is not elected, and holds up no other', () => {
   const onOther = losslessCase({ self: 'i-3', peers: other('i-2', passive), input });
   expect(decideElection(...onOther, entry, top)).toMatchObject({ kind: 'create' });
 });
+
+it('a voter whose disk is nearly full lets one with room go first', () => {
+  const since = by.now.mono;
+  const outage = { epoch: 1, since, cause: 'down', causeSince: since, votedAt: since } as const;
+  const input = { election: { elects: 'first', hearsPrimary: true, hasSeenPrimary: true, outage } } as const;
+  const nearlyFull = { nearlyFull: true };
+  const other = (id: string, published = {}) => [
+    told(id, 'a', witness('a'), published, { ballot: { lost: 1 } }),
+  ];
+  const onFull = losslessCase({ peers: other('i-3'), local: nearlyFull, input });
+  expect(decideElection(...onFull, entry, top)).toMatchObject({ kind: 'wait', for: ['i-3 (10.0.0.3)'] });
+  const onOther = losslessCase({ self: 'i-3', peers: other('i-2', nearlyFull), input });
+  expect(decideElection(...onOther, entry, top)).toMatchObject({ kind: 'create' });
+});

@@ -47,7 +47,7 @@ export const publishServerInSync = (input: Input, observed: Observed, facts: Fac
         isOutdated: !isReader(input.config, facts),
         streams: server.replication?.io === 'running',
         lagSeconds: server.replication?.lagSeconds,
-        freeBytes: lastKnown(observed.datadir)?.value.freeBytes,
+        room: lastKnown(observed.datadir)?.value,
       }
     : undefined;
   return publishInSync(input, facts, { mute: isMute(observed), replica });

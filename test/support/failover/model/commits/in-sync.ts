@@ -26,7 +26,7 @@ export const inSyncReportOf = ({ input, up, db }: Pass): InSyncReport | undefine
   const isMute = !up || !(db.acknowledges || db.connection?.acknowledges);
   const streams = local.streams === true;
   const lagSeconds = streams && db.applies ? db.lagSeconds : undefined;
-  const replica = { isMuted: isMuted(input), passive: undefined, streams, lagSeconds, freeBytes: undefined };
+  const replica = { isMuted: isMuted(input), passive: undefined, streams, lagSeconds, room: undefined };
   const unfit = up && !local.open ? whyUnfit(replica) : undefined;
   return (
     inSync && {
