@@ -1,5 +1,4 @@
 /** Whether a replica should acknowledge commits, as its own agent sees it (the in-sync rule in docs/internals/protocol.md). Pure. */
-import type { Room } from '../disk/decide.ts';
 import { successorLagSeconds } from '../role/voters.ts';
 
 /** A replica that lags more leaves the set, s. It returns once a successor may lag as much. */
@@ -16,7 +15,7 @@ export interface ReplicaState {
   readonly streams: boolean;
   /** Undefined unless it receives and applies. */
   readonly lagSeconds: number | undefined;
-  readonly room: Room | undefined;
+  readonly room: { readonly freeBytes: number; readonly totalBytes: number } | undefined;
 }
 
 /** A change of the text wakes the other agents, so it holds no figure. */

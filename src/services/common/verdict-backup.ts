@@ -25,7 +25,8 @@ const reasonOf = (
   const problem = unseen ?? failed;
   if (problem !== undefined)
     return `the last run here failed ${ago(problem.at)}: ${problem.because}: ${more}`;
-  if (now - at > timerStaleMs) return `the timer last ran here ${ago(at)}: systemctl restart ${unit}.timer`;
+  if (now - at > timerStaleMs)
+    return `the timer last ran here ${ago(at)}: systemctl restart --no-block ${unit}.timer`;
   if (unit !== shared && idle === undefined) return `no run failed: ${more}`;
   return `${idle === undefined ? 'no run failed here' : `not made here: ${idle}`}; see agent check on the other hosts`;
 };

@@ -24,7 +24,8 @@ const reasonOf = (
   if (unseen !== undefined) return `the last run here failed ${ago(unseen.at)}: ${unseen.because}: ${more}`;
   if (failed !== undefined)
     return `${failed.id} could not be verified here ${ago(failed.at)}: ${failed.because}: ${more}`;
-  if (now - at > timerStaleMs) return `the timer last ran here ${ago(at)}: systemctl restart ${unit}.timer`;
+  if (now - at > timerStaleMs)
+    return `the timer last ran here ${ago(at)}: systemctl restart --no-block ${unit}.timer`;
   if (unit !== shared && idle === undefined) return `no run failed: ${more}`;
   return `${idle === undefined ? 'none failed here' : `not verified here: ${idle}`}; see agent check on the other hosts`;
 };

@@ -69,7 +69,7 @@ export const repairWants = (
   { members }: VotersEntry,
 ): readonly Want[] => {
   const [noted, boot] = [raftResetNote(service), facts.host.bootId];
-  const isBack = raftReport.decode(facts.published?.[service]).raft?.quorum === true;
+  const isBack = raftReport.own(facts, service).raft?.quorum === true;
   if (isBack && noted.read(facts.state).boot !== undefined)
     return [note(service, noted.key, { notes: noted.clear() }, 'Orchestrator is in the quorum again')];
   const keepsFailing =

@@ -10,7 +10,8 @@ const reasonOf = ({ at, failed }: ArchiveJobStatus, late: number, now: number): 
   const ago = (then: number): string => `${showDuration(Math.max(0, now - then))} ago`;
   if (failed !== undefined)
     return `the last run here failed ${ago(failed.at)}: ${failed.because}: journalctl -u hostkeel-logs`;
-  if (now - at >= late) return `the timer last ran here ${ago(at)}: systemctl restart hostkeel-logs.timer`;
+  if (now - at >= late)
+    return `the timer last ran here ${ago(at)}: systemctl restart --no-block hostkeel-logs.timer`;
   return 'no run failed here; see agent check on the other hosts';
 };
 

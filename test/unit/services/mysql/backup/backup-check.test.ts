@@ -47,7 +47,7 @@ describe('the check of backups', () => {
     const unseen = { at: now - hour, because: 'the target is silent' };
     expect(because({ unseen, idle: 'replication does not run' })).toContain('1h ago: the target is silent');
     expect(because({ making: now - hour })).toContain('a backup is running here, started 1h ago');
-    expect(because({ at: now - 5 * hour })).toContain('systemctl restart hostkeel-backup.timer');
+    expect(because({ at: now - 5 * hour })).toContain('systemctl restart --no-block hostkeel-backup.timer');
     expect(because({ idle: 'replication does not run' })).toBe(
       'not made here: replication does not run; see agent check on the other hosts',
     );

@@ -37,7 +37,7 @@ it('warns when something waits for long, and says why', async () => {
   expect(await ask({ ...since(20), failed })).toMatchObject([
     { check: 'backup', because: 'the last run here failed 1m ago: no room: journalctl -u hostkeel-logs' },
   ]);
-  expect((await ask({ at: now - 20 * minute }))[0]?.because).toContain('status hostkeel-logs.timer');
+  expect((await ask({ at: now - 20 * minute }))[0]?.because).toContain('restart --no-block hostkeel-logs');
 });
 
 it('waits for the first run after a boot', async () => {
