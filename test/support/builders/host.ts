@@ -31,6 +31,13 @@ export const freePort = (): Promise<number> =>
     });
   });
 
+/** The kernel may hand out a port again that it has just taken back, and a configuration with one port twice is refused. */
+const twoFreePorts = async (): Promise<readonly number[]> => {
+  const ports = new Set<number>();
+  while (ports.size < 2) ports.add(await freePort());
+  return [...ports];
+};
+
 const configuration = (root: string, services: string, ports: readonly number[]): string => `cluster:
   name: orders
   provider: static
@@ -55,7 +62,11 @@ export const testHost = (): TestHost => {
   return {
     root,
     agent,
-    json: async (argv) => JSON.parse((await agent([...argv, '--format', 'json'])).stdout) as unknown,
+    json: async (argv) => {
+      const { stdout, stderr } = await agent([...argv, '--format', 'json']);
+      if (stdout === '') throw new Error(`agent ${argv.join(' ')} printed no JSON: ${stderr}`);
+      return JSON.parse(stdout) as unknown;
+    },
     config,
     configure: async (services = 'services: {}') => {
       writeFileSync(
@@ -63,7 +74,7 @@ export const testHost = (): TestHost => {
         '{"monitor":"m0n-Pa55-7c1e94b0","peer":"p33r-Pa55-3f8a60d2c5b7194e0a6d8c2f"}',
         { mode: 0o600 },
       );
-      writeFileSync(config, configuration(root, services, [await freePort(), await freePort()]));
+      writeFileSync(config, configuration(root, services, await twoFreePorts()));
       return config;
     },
     daemon: async (routes) => {
