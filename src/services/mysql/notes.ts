@@ -76,6 +76,12 @@ export const joinedNote = declareNote(
   },
 );
 
+export const outOfSpaceNote = declareNote(
+  '<service>.out-of-space',
+  'Replication was set up again, after a full disk had stopped the applier',
+  { executed: field.text('the GTIDs that the server had then') },
+);
+
 export const tornSourceNote = declareNote(
   '<service>.torn-source',
   "The receiver has stopped at the torn end of one of the primary's binary logs, and was started again",

@@ -60,6 +60,8 @@ export interface ReplicationState {
   /** The receiver's error, otherwise the applier's. */
   readonly error: string;
   readonly applierError: string;
+  /** That error is 1114: InnoDB fails a statement that cannot extend its table, where a log would wait for space. */
+  readonly tableFull?: true;
   readonly received: Received;
   /** The GTIDs that the receiver reports. On MariaDB they include what a start of replication has dropped since. */
   readonly retrieved?: string;

@@ -12,8 +12,9 @@ import { attachDataDisks, dataPathOf } from '../../../lab/cluster/data-disks.ts'
 import { untilOutOfSync } from '../../../lab/cluster/in-sync.ts';
 import { sentenceOf, sql, untilAnswered, writableHostsOf } from '../../../lab/cluster/look.ts';
 import { unitOf } from '../../../lab/cluster/server.ts';
+import { untilStreamed } from '../../../lab/cluster/standing.ts';
 import { applierOf } from '../../../lab/soak/standing-troubles.ts';
-import { patiently, underLoad } from '../../support/postgresql/cluster.ts';
+import { patiently, rolesOf, underLoad } from '../../support/postgresql/cluster.ts';
 
 const acknowledgers = {
   mariadb:
@@ -115,6 +116,27 @@ describe.each([
       await untilAnswered(primary, ['status'], 0, 'would be survived.');
     });
   });
+
+  if (server !== 'postgresql')
+    it('lets a replica whose applier a full disk has stopped go on, once there is room', async () => {
+      const [primary, full] = await rolesOf(cluster.hosts);
+      const [[stop, start], disk] = [applierOf(full), full.disk(dataPathOf(full))];
+      const status = () => sql(full, 'SHOW REPLICA STATUS');
+      await sql(primary, 'CREATE SCHEMA wide; CREATE TABLE wide.t (id INT PRIMARY KEY, filling LONGTEXT)');
+      await untilStreamed(cluster.hosts, 'wide');
+      await sql(full, stop);
+      await sql(primary, "INSERT INTO wide.t VALUES (1, REPEAT('x', 4000000))");
+      const [, end] = (
+        await sql(primary, `SHOW ${server === 'mysql' ? 'BINARY LOG' : 'MASTER'} STATUS`)
+      ).split('\t');
+      await expect.poll(status, patiently).toContain(`\t${end}\t`);
+      await disk.fill();
+      await sql(full, start);
+      await expect.poll(status, patiently).toMatch(/is full|failed executing transaction/);
+      await disk.mend();
+      await untilStreamed(cluster.hosts, 'room', 120_000);
+      expect(await sql(full, 'SELECT LENGTH(filling) FROM wide.t')).toBe('4000000');
+    });
 
   it('promotes the other replica while one has a full disk', async () => {
     await underLoad(cluster, async (load, [primary, full, other]) => {

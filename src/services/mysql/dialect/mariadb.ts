@@ -118,6 +118,7 @@ const readReplication: Dialect['readReplication'] = (rows, answers) => {
     error: text(row, 'Last_IO_Error') || text(row, 'Last_SQL_Error'),
     ...readReceiverTls('Master', row),
     applierError: text(row, 'Last_SQL_Error'),
+    ...(text(row, 'Last_SQL_Errno') === '1114' && { tableFull: true as const }),
     received: mariadbReceived(row, answers[0]?.[0]),
     retrieved: text(row, 'Gtid_IO_Pos').replaceAll(/\s/g, ''),
     persistent: number(row, 'Connect_Retry') <= 1,

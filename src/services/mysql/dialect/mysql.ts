@@ -158,6 +158,7 @@ const readReplication: Dialect['readReplication'] = (rows) => {
     error: text(row, 'Last_IO_Error') || text(row, 'Last_SQL_Error'),
     ...readReceiverTls('Source', row),
     applierError: text(row, 'Last_SQL_Error'),
+    ...(text(row, 'Last_SQL_Errno') === '1114' && { tableFull: true as const }),
     received: mysqlReceived(row),
     retrieved: text(row, 'Retrieved_Gtid_Set').replaceAll(/\s/g, ''),
     ...(isRelayDamaged(row) ? { relayDamaged: true as const } : {}),

@@ -2,6 +2,7 @@
  * Makes this server replicate from the recorded primary: when an epoch begins, and again if it is repointed within the epoch.
  */
 
+import { serverReport } from '../../../../failover/role/server-report.ts';
 import type { NoteOf, NoteWrites } from '../../../../model/note.ts';
 import { lastKnown } from '../../../../model/reading.ts';
 import type { Credential } from '../../../../model/secret.ts';
@@ -16,6 +17,7 @@ import {
   errantNote,
   followingNote,
   joinedNote,
+  outOfSpaceNote,
   rebuildNote,
   renewalNote,
   strandedNote,
@@ -288,6 +290,18 @@ const passTornEnd = (follow: ReplicaContext, credential: Credential): readonly W
   return wants.toSpliced(-1, 0, tried);
 };
 
+/** Goes on once the disk has room, but only once for each position: a table may also be full by a limit of its own. */
+const afterFullDisk = (follow: ReplicaContext, credential: Credential): readonly Want[] => {
+  const { stage, input, facts, present } = follow;
+  const [noted, { executed }] = [outOfSpaceNote(input.service), present.server];
+  if (serverReport.own(facts, input.service).nearlyFull)
+    return [waitToRun(follow, 'it goes on once 5 % of the disk are free')];
+  if (noted.read(facts.state).executed === executed) return [waitToRun(follow)];
+  const because = 'a full disk has stopped the applier, and there is room again';
+  const tried = note(stage, 'out-of-space', { notes: noted.write({ executed }) }, because);
+  return setUp(follow, credential, because, undefined, true).toSpliced(-1, 0, tried);
+};
+
 /** The wants of a server that replicates from the primary, or did when `noted` was written. */
 const whileFollowing = (
   follow: ReplicaContext,
@@ -312,6 +326,8 @@ const whileFollowing = (
   }
   if (replication !== undefined && isAtTornEnd(replication) && isPrimaryWritable(follow))
     return passTornEnd(follow, credential);
+  if (replication?.tableFull && replication.sql === 'stopped' && isPrimaryWritable(follow))
+    return afterFullDisk(follow, credential);
   if (lacksLogin(replication, credential)) {
     const statements = [
       ...dialect.stopReplication,
