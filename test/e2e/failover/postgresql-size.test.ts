@@ -131,6 +131,26 @@ it('the members keep the WAL that pg_rewind needs', async () => {
   await expectRewound((old) => old.run(['ln', '-s', '/bin/false', withoutArchive]));
 }, 600_000);
 
+/** Replaces a program of the old primary for one run. `$real` is the program itself. */
+const once = (old: Host, program: string, script: string): Promise<unknown> =>
+  old.run([
+    'sh',
+    '-ec',
+    `path=$(readlink -f ${program}); mv $path $path.real; printf %s "$1" >$path; chmod 755 $path`,
+    'once',
+    `#!/bin/sh\nreal=$(readlink -f "$0").real\nif mkdir "/run/postgresql/once-\${0##*/}" 2>/dev/null; then ${script}; fi\nexec "$real" "$@"\n`,
+  ]);
+
+it('a rewind is tried again after a kill before pg_rewind, and after pg_rewind has lost its source', async () => {
+  const [old] = await rolesOf(cluster.hosts);
+  await expectRewound(async () => {
+    await once(old, '/usr/bin/tar', 'kill -KILL 0');
+    const closedPort = "--source-server='host=127.0.0.1 port=1'";
+    await once(old, '/usr/lib/postgresql/*/bin/pg_rewind', `exec "$real" "$@" ${closedPort}`);
+  });
+  await old.run(['ls', '/run/postgresql/once-tar', '/run/postgresql/once-pg_rewind']);
+}, 600_000);
+
 it('pg_rewind takes from the archive what they could not keep', async () => {
   await reconfigure(cluster.hosts, configured('32MB'));
   for (const host of cluster.hosts)

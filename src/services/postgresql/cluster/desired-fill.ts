@@ -20,7 +20,7 @@ import { account, placesOf } from '../places.ts';
 import { conninfoOf } from './connection.ts';
 import { progressLine } from './fill-output.ts';
 import type { Fill, MemberFile } from './observed.ts';
-import { keptPrefix, memberPlacesOf } from './places.ts';
+import { keptPrefix, memberPlacesOf, rewindingName } from './places.ts';
 import {
   activeEpoch,
   holderReport,
@@ -40,6 +40,10 @@ const retryMs = 5_000;
 /** How long a copy may stand still, ms. It begins with a checkpoint on its donor. */
 const stillMs = 600_000;
 
+/** The errors of pg_rewind and libpq for a source that has stopped, or cannot be reached. */
+const lostSource =
+  'connection to server|server closed the connection|could not (receive|send) data|SSL SYSCALL error|SSL connection has been closed|terminating connection';
+
 /** Safe to repeat after a kill at any line. Data on which pg_rewind has begun and not ended is useless. */
 const fillScript = (input: Input): string => {
   const { order, member, fillError, role } = memberPlacesOf(input);
@@ -49,21 +53,23 @@ cd ${shellWord(placesOf(input).folder)}
 [ -e "$order" ] || exit 0
 rm -f ${role}
 try() { "$@" 2>${fillError} || { sed -E '\\#${progressLine}#d' ${fillError} >&2; return 1; }; }
-finish() { mv "$order" ${shellWord(member)}; sync .; rm -f .hostkeel-rewinding .hostkeel-rewind.conf ${fillError}; exit 0; }
+finish() { mv "$order" ${shellWord(member)}; sync .; rm -f ${rewindingName} .hostkeel-rewind.conf ${fillError}; exit 0; }
+# The server starts on its data again, and gets a new order when a primary answers.
+withdraw() { rm -f ${rewindingName}; sync .; rm "$order"; exit 1; }
 ${rewindFunction(input)}
 ${unlessStillFunction(stillMs)}
-if [ -n "$saved" ] && [ ! -e "$saved" ] && [ -d data/pg_wal ] && [ ! -e .hostkeel-rewinding ]; then
+if [ -n "$saved" ] && [ ! -e "$saved" ] && [ -d data/pg_wal ] && [ ! -e ${rewindingName} ]; then
   ls data/pg_wal | awk -v first="x$first" -v last="x$last" 'length == 24 && "x" $0 >= first && "x" $0 <= last' |
     (umask 077; try tar --create --gzip --file="$saved.part" --directory=data/pg_wal --files-from=-)
   sync "$saved.part"
   mv "$saved.part" "$saved"
   sync .
 fi
-if [ "$method" = rewind ] && [ ! -e .hostkeel-rewinding ]; then
-  try "$bin/psql" -Xwq --dbname="$source" --command='SET statement_timeout = 0' --command=CHECKPOINT || { rm "$order"; exit 1; }
+if [ "$method" = rewind ] && [ ! -e ${rewindingName} ]; then
+  try "$bin/psql" -Xwq --dbname="$source" --command='SET statement_timeout = 0' --command=CHECKPOINT || withdraw
   # pg_rewind brings the source's ALTER SYSTEM along.
   cp data/postgresql.auto.conf .hostkeel-auto.conf || : >.hostkeel-auto.conf
-  touch .hostkeel-rewinding
+  touch ${rewindingName}
   sync .
   ! try rewind || {
     mv .hostkeel-auto.conf data/postgresql.auto.conf
@@ -71,6 +77,8 @@ if [ "$method" = rewind ] && [ ! -e .hostkeel-rewinding ]; then
     echo 'rewound'
     finish
   }
+  # pg_rewind reads the WAL and lists the source's files before it changes anything. A source that was lost by then costs no data.
+  ! grep -Eq '${lostSource}' ${fillError} || grep -q 'need to copy' ${fillError} || withdraw
 fi
 [ -z "$kept" ] || [ -e "$kept" ] || [ ! -e data ] || mv -T data "$kept"
 rm -rf data .hostkeel-copy
@@ -132,6 +140,18 @@ const runWants = ({ stage, input }: Pass, args: readonly string[], because: stri
   ];
 };
 
+/** The files are checked again, because the unit may have run since they were read. */
+const withdrawWants = (pass: Pass): readonly Want[] => {
+  const { order, rewinding } = memberPlacesOf(pass.input);
+  const because = 'no primary answers for pg_rewind, so this server keeps its data';
+  const argv = ['/bin/sh', '-c', '[ -e "$1" ] || rm -f "$2"', 'withdraw', rewinding, order];
+  const id = `${pass.stage}/command.run/withdraw`;
+  return [
+    { kind: 'do', step: { id, kind: 'command.run', argv, user: account, timeoutMs: 10_000, because } },
+    untilServer(pass, 'it has started', because),
+  ];
+};
+
 /** Carries out the order. Each try takes the next donor. */
 export const fillWants = (pass: Pass, { bin }: Binaries, { server, fill }: MemberFile): readonly Want[] => {
   const { stage, input, facts, observed } = pass;
@@ -140,7 +160,7 @@ export const fillWants = (pass: Pass, { bin }: Binaries, { server, fill }: Membe
   const last = noted.server === server ? noted : undefined;
   const tries = last?.tries ?? 0;
   const sinceMs = Math.abs(facts.at.wall - (last?.at ?? 0));
-  const { fillError: error, copied } = memberDiskOf(observed) ?? {};
+  const { fillError: error, copied, isRewinding } = memberDiskOf(observed) ?? {};
   const waiting = (because: string): Want => ({
     ...waitFor('barrier', 'this server has the data', [fillUnit], because),
     due: facts.at.mono + Math.min(retryMs, last ? 300 + sinceMs / 10 : 300),
@@ -150,7 +170,9 @@ export const fillWants = (pass: Pass, { bin }: Binaries, { server, fill }: Membe
   if (sinceMs < retryMs * Math.min(tries, 12))
     return [waiting(`the last try has ended: ${error || `see journalctl -u ${fillUnit}`}`)];
   const [donors, primary] = [donorsOf(input, facts), holderReport(input, facts)];
-  const rewinds = fill?.method === 'rewind' && tries === 0 && primary?.admitsReplicas === true;
+  // Until pg_rewind has begun the data is whole, whatever has ended the tries before.
+  const rewinds = fill?.method === 'rewind' && !isRewinding;
+  if (rewinds && primary?.admitsReplicas !== true) return withdrawWants(pass);
   const from = rewinds ? primary : donors[tries % donors.length];
   if (from === undefined)
     return [

@@ -45,6 +45,7 @@ const readFiles = async (input: Input, files: Files): Promise<MemberDisk> => {
   ]);
   return {
     order,
+    isRewinding: order.kind === 'ok' && (await files.exists(places.rewinding)),
     member: parseMemberFile(member),
     roleText,
     ...parseFillOutput(fillOutput),

@@ -111,6 +111,8 @@ export interface PrimaryAnswer {
 export interface MemberDisk {
   readonly member: Parsed<MemberFile>;
   readonly order: Parsed<MemberFile>;
+  /** pg_rewind has begun on the order, so the data may be useless. */
+  readonly isRewinding: boolean;
   readonly roleText: string;
   readonly isUnpromoted: boolean;
   readonly isLowering: boolean;

@@ -5,6 +5,9 @@ import type { Input } from '../options.ts';
 import { placesOf, socketOf } from '../places.ts';
 export const memberName = '.hostkeel-member.json';
 
+/** Exists from the start of pg_rewind until the data is whole again. */
+export const rewindingName = '.hostkeel-rewinding';
+
 /** Begins the name of data that a rebuild has kept. */
 export const keptPrefix = '.hostkeel-kept-';
 
@@ -24,6 +27,7 @@ export const memberPlacesOf = (input: Input) => {
     member: `${folder}/${memberName}`,
     /** The next member file. While it exists the data is being replaced, and no server starts on it. */
     order: `${folder}/.hostkeel-order.json`,
+    rewinding: `${folder}/${rewindingName}`,
     config: `${settings}/cluster.conf`,
     startScript: `${settings}/start.sh`,
     fillScript: `${settings}/fill.sh`,

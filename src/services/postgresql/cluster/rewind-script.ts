@@ -19,7 +19,7 @@ const fetchCommand = (input: Input): string => {
 export const rewindFunction = (input: Input): string => `rewind() {
   fetch='${fetchCommand(input)}'
   printf '%s\\n' "include 'data/postgresql.conf'" "restore_command = '$fetch %f \\"%p\\"'" >.hostkeel-rewind.conf &&
-    "$bin/pg_rewind" --progress --target-pgdata="$PWD/data" --source-server="$source" --restore-target-wal --config-file="$PWD/.hostkeel-rewind.conf" || return 1
+    LC_ALL=C "$bin/pg_rewind" --progress --target-pgdata="$PWD/data" --source-server="$source" --restore-target-wal --config-file="$PWD/.hostkeel-rewind.conf" || return 1
   [ -e data/backup_label ] || return 0
   name=$(sed -n 's/^START WAL LOCATION: .*(file \\(.*\\))$/\\1/p' data/backup_label)
   until ls data/pg_wal | grep -qx "........\${name#????????}"; do

@@ -72,7 +72,15 @@ const stateOf = ({ pg, server, db }: Node): ServerState => {
 };
 
 const filesOf = ({ pg: { member, order, roleText, isUnpromoted } }: Node): MemberDisk => ({
-  ...{ roleText, isUnpromoted, isLowering: false, fillError: '', freeBytes: 0, totalBytes: 0 },
+  ...{
+    roleText,
+    isUnpromoted,
+    isLowering: false,
+    isRewinding: false,
+    fillError: '',
+    freeBytes: 0,
+    totalBytes: 0,
+  },
   member: { kind: 'ok', value: member },
   order: order ? { kind: 'ok', value: order } : { kind: 'absent' },
 });
