@@ -12,6 +12,9 @@ export const queueingMs = 1_000;
 /** MariaDB's logs of DDL and of Aria, which holds its accounts, routines and events. */
 const isEngineLog = (path: string): boolean => /\/(aria_log\.\d+|ddl_recovery\.log)$/.test(path);
 
+/** MySQL fills it anew at each start, before crash recovery commits what is prepared. A start that has died leaves the log as it was. */
+const showsStart = (path: string): boolean => basename(path) === '#innodb_temp';
+
 /** Not replicated, or covered by Aria's log and written out at any time. */
 const isExempt = (path: string): boolean => /\/mysql\/((general|slow)_log\.CSV|[^/]+\.MAD)$/.test(path);
 
@@ -24,7 +27,7 @@ const mayBeDatabase = (path: string): boolean =>
 /** DDL, with TRUNCATE, changes the directory of its database. */
 async function* witnesses(files: Files, datadir: string): AsyncGenerator<string> {
   for (const { path, type } of await files.entries(datadir)) {
-    if (isEngineLog(path)) yield path;
+    if (isEngineLog(path) || showsStart(path)) yield path;
     if (type !== 'directory' || !mayBeDatabase(path)) continue;
     yield path;
     yield* (await files.list(path)).map((name) => `${path}/${name}`).filter(holdsRows);

@@ -28,7 +28,7 @@ let ports: ServicePorts;
 const logged = 1_000_000;
 const touch = (name: string, at: number): void => utimesSync(join(top, 'data', name), at, at);
 const older = ['app/t.ibd', 'app/m.MYD', 'app/a.MAD', 'mysql/db.MAD', 'mysql/slow_log.CSV'];
-const beside = ['aria_log.00000001', 'ddl_recovery.log', '#innodb_redo/1', 'lost+found/1'];
+const beside = ['aria_log.00000001', 'ddl_recovery.log', '#innodb_redo/1', '#innodb_temp/1', 'lost+found/1'];
 
 beforeEach(() => {
   top = mkdtempSync(join(tmpdir(), 'hk-'));
@@ -59,7 +59,7 @@ const crashAt = async (mono: number, more: Parameters<typeof returning>[0] = {})
 describe('a change about the last write of the log', () => {
   const tail = () => expect.poll(async () => (await crashAt(0))?.tail, { timeout: 30_000 });
 
-  it.each(['app', 'app/m.MYD', 'app/a.MAD', 'aria_log.00000001', 'ddl_recovery.log'])(
+  it.each(['app', 'app/m.MYD', 'app/a.MAD', 'aria_log.00000001', 'ddl_recovery.log', '#innodb_temp'])(
     'may be missing from it: %s',
     async (name) => {
       touch(name, logged - 0.5);
