@@ -1,6 +1,7 @@
 /** The `Sql` adapter for PostgreSQL. On a socket it logs in as the superuser. It returns every value as text. */
 
 import { basename, dirname } from 'node:path';
+import type { Client } from 'pg';
 import { DeadlineExceeded, withDeadline } from '../../lib/deadline.ts';
 import { messageOf } from '../../lib/message.ts';
 import { ProviderError } from '../../model/errors.ts';
@@ -9,6 +10,7 @@ import { Secret, type Text, withoutSecrets } from '../../model/secret.ts';
 import { reveal } from '../reveal.ts';
 import type { Row, Sql, SqlEndpoint } from './port.ts';
 
+type ServerError = { readonly code?: string; readonly severity?: string };
 type Local = Extract<SqlEndpoint, { readonly socket: string }>;
 
 /** PostgreSQL names its socket by its port. */
@@ -38,6 +40,19 @@ const overTcp = ({ host, port, credential, tls }: Exclude<SqlEndpoint, Local>) =
   },
 });
 
+/** A standby that is far behind cancels whatever is in the way of its replay. */
+const recoveryConflict = '40001';
+
+const rowsOf = async (client: Client, statement: Text, tries = 3): Promise<readonly Row[]> => {
+  try {
+    return [await client.query<Row>(reveal(statement))].flat().at(-1)?.rows ?? [];
+  } catch (error) {
+    const { code, severity } = error as ServerError;
+    if (code !== recoveryConflict || severity !== 'ERROR' || tries === 1) throw error;
+    return rowsOf(client, statement, tries - 1);
+  }
+};
+
 const talk = async (
   endpoint: SqlEndpoint,
   statements: readonly Text[],
@@ -57,8 +72,7 @@ const talk = async (
   try {
     await client.connect();
     const answers: (readonly Row[])[] = [];
-    for (const statement of statements)
-      answers.push([await client.query<Row>(reveal(statement))].flat().at(-1)?.rows ?? []);
+    for (const statement of statements) answers.push(await rowsOf(client, statement));
     await client.end();
     return answers;
   } finally {
@@ -69,7 +83,7 @@ const talk = async (
 /** By SQLSTATE. An error without one is the socket's. */
 const faultOf = (error: unknown): ProviderError['fault'] => {
   if (error instanceof DeadlineExceeded) return 'timeout';
-  const { code = '', severity } = error as { readonly code?: string; readonly severity?: string };
+  const { code = '', severity } = error as ServerError;
   // The socket's backlog is full: the server runs, and does not keep up.
   if (code === 'EAGAIN') return 'timeout';
   if (severity === undefined || code.startsWith('57P')) return 'unreachable';

@@ -72,3 +72,19 @@ it('lets an open transaction end, rolls an endless one back, and spares the acco
   await spared.end();
   expect(await server.sql('SELECT n FROM numbers WHERE n < 0')).toBe('-1');
 });
+
+it("repeats the agent's own statement after a standby's cancellation, twice at most", async () => {
+  await server.sql('CREATE SEQUENCE tries');
+  const ask = (failsUntil: number) =>
+    withPostgres(mysql2Sql(systemClock())).query(
+      { socket: join(server.top, '.s.PGSQL.5432') },
+      [
+        [
+          `DO $$ BEGIN IF nextval('public.tries') <= ${failsUntil} THEN RAISE serialization_failure; END IF; END $$`,
+        ],
+      ],
+      { signal: new AbortController().signal, deadlineMs: 30_000 },
+    );
+  expect(await ask(2)).toEqual([[]]);
+  await expect(ask(6)).rejects.toThrow('serialization_failure');
+});
