@@ -26,6 +26,7 @@ import { pulsar } from './parts/pulsar.ts';
 import { pulsarStart } from './parts/pulsar-start.ts';
 import { relayLog } from './parts/relay-log.ts';
 import { router } from './parts/router.ts';
+import { saturation } from './parts/saturation.ts';
 import { sizes } from './parts/size.ts';
 import { start } from './parts/start.ts';
 import { status } from './parts/status.ts';
@@ -60,16 +61,19 @@ const parts: readonly Part[] = [
   gaps,
   patroni,
   ...sizes,
+  ...saturation,
   router,
   pools,
   failover,
 ];
 
-const usage = `usage: npm run bench -- [${parts.map((p) => p.name).join(' | ')} | size]… [--rounds N] [--idle SECONDS] [--rest SECONDS] [--failovers N] [--gb N,N…] [--switchovers N] [--minutes N] [--cluster NAME]…`;
+const usage = `usage: npm run bench -- [${parts.map((p) => p.name).join(' | ')} | size | saturation]… [--rounds N] [--idle SECONDS] [--rest SECONDS] [--failovers N] [--gb N,N…] [--switchovers N] [--minutes N] [--cluster NAME]…`;
 
 const chosen = (names: readonly string[]): readonly Part[] => {
   const isNamed = (part: Part, name: string): boolean =>
-    part.name === name || (name === 'size' && sizes.includes(part));
+    part.name === name ||
+    (name === 'size' && sizes.includes(part)) ||
+    (name === 'saturation' && saturation.includes(part));
   const stranger = names.find((n) => !parts.some((p) => isNamed(p, n)));
   if (stranger !== undefined) throw new Error(`there is no part "${stranger}"; ${usage}`);
   return parts.filter((p) => names.length === 0 || names.some((n) => isNamed(p, n)));

@@ -28,7 +28,7 @@ export interface Options {
   /** Switchovers under the pools, and the clusters on which they run; all if empty. */
   readonly switchovers: number;
   readonly clusters: readonly string[];
-  /** No further switchover begins this long after the start on a cluster. */
+  /** No further switchover begins this long after the start on a cluster. Also how long a primary is saturated. */
   readonly minutes: number;
   /** The sizes of the data, the smallest first. */
   readonly gigabytes: readonly number[];
