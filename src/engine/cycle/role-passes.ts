@@ -37,6 +37,11 @@ const freeIn = (all: readonly DesiredStage[], busy: ReadonlySet<string>): readon
   return [...needed.map((stage) => ({ ...stage, dependsOn: [] })), ...roles];
 };
 
+const withEarlier = (service: BoundService, { observed }: Facts): BoundService => ({
+  ...service,
+  observe: (base, ports, ctx) => service.observe({ ...base, earlier: observed[service.name] }, ports, ctx),
+});
+
 const hasPrimary = ({ roles }: Facts): boolean => {
   const record = lastKnown(roles)?.value;
   return record !== undefined && lastActivated(record) !== undefined;
@@ -84,7 +89,7 @@ export class RolePasses {
       const facts = this.#passes.newest;
       if (beside === undefined || facts === undefined) return;
       if (await beside.woken(changes < maxPasses ? pauseMs : slowMs, signal)) this.#passes.hooked();
-      pauseMs = await this.#pass({ facts, busy: new Set() }, beside, signal);
+      pauseMs = await this.#pass({ facts, busy: new Set() }, beside, signal, true);
       changes = pauseMs === 0 ? changes + 1 : 0;
     }
   }
@@ -100,14 +105,17 @@ export class RolePasses {
     return count === this.#count ? collector.conclude(seen, services) : this.#readRoles(seen, signal);
   }
 
-  /** Reads the services that take part in failover. The others keep their observations from `before`. */
-  async #readRoles(before: Facts, signal: AbortSignal): Promise<Facts> {
+  /**
+   * Reads the services that take part in failover. The others keep their observations from `before`. `isFirst`: the roles come
+   * first, which is for seconds, so the database may keep a part of its own.
+   */
+  async #readRoles(before: Facts, signal: AbortSignal, isFirst = false): Promise<Facts> {
     const { services, collector, clock } = this.#deps;
     const [last, now] = [this.#passes.newest ?? before, clock.now().mono];
     if (last.switchover ?? last.peers.some(({ status }) => status?.switchover)) this.#orderedAt = now;
     const isOrdered = now - this.#orderedAt < afterOrderMs;
     const some = services.map((service): BoundService => {
-      if (service.guards) return service;
+      if (service.guards) return isFirst ? withEarlier(service, before) : service;
       const keeping = ({ observed }: Facts) => ({ ...service, observe: async () => observed[service.name] });
       if (service.arbiter(before) === undefined) return keeping(before);
       // A switchover takes many passes and needs no arbiter, so one that has failed to answer is not asked in each.
@@ -178,12 +186,13 @@ export class RolePasses {
     work: Omit<SlowWork<unknown>, 'done'>,
     beside: RolePassHooks,
     signal: AbortSignal,
+    isFirst = false,
   ): Promise<number> {
     const { engine, collector, governor, services } = this.#deps;
     this.#count += 1;
     // A stage that ends during the reading may have changed what was read.
     const busy = new Set(work.busy);
-    const read = await this.#readRoles(work.facts, signal);
+    const read = await this.#readRoles(work.facts, signal, isFirst);
     const ticket = governor.status?.ticket;
     const facts = ticket === undefined ? read : { ...read, ticket };
     const desired = freeIn(

@@ -55,7 +55,13 @@ export interface ProfileInput<Options> {
 export type BaseFacts = Omit<
   Facts,
   'observed' | 'published' | 'arbiter' | 'writability' | 'servers' | 'election'
->;
+> & {
+  /**
+   * While clients wait for a new primary: this service's observation of the pass before. Only role stages will run, so `observe`
+   * may take from it whatever they neither decide by nor change.
+   */
+  readonly earlier?: unknown;
+};
 
 /** A health check. It only does the I/O; pure functions turn the answers into verdicts. */
 export type Check<Options> = (

@@ -99,3 +99,7 @@ export const missingOf = async (files: Files, needed: readonly string[]): Promis
   const there = await Promise.all(needed.map((path) => files.exists(path).catch(() => false)));
   return needed.filter((_, i) => there[i] !== true);
 };
+
+/** The type is the caller's own: only its profile has written that observation. */
+export const earlierIn = <Observed>({ earlier }: { readonly earlier?: unknown }): Observed | undefined =>
+  earlier as Observed | undefined;

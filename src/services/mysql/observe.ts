@@ -8,11 +8,7 @@ import { holdPath } from '../../model/places.ts';
 import { known, lastKnown, type Reading, unknown } from '../../model/reading.ts';
 import { attempt, unitOf, withinAfterStartup } from '../common/observe.ts';
 import { isUnattached } from '../common/replication/notes.ts';
-import { memberSql, observeClient } from './accounts/client.ts';
-import { observeLacking } from './backup/lacking.ts';
-import { observeLeftCopy, observeLogs, observeTimers } from './backup/observe.ts';
-import { observeContents } from './contents/observe.ts';
-import { observeLeftOut } from './datadir/clones.ts';
+import { memberSql } from './accounts/client.ts';
 import {
   copyTool,
   isPrimaryUnreachable,
@@ -23,11 +19,11 @@ import {
 import { removingUnit } from './datadir/desired/removal.ts';
 import { observeIndexes } from './datadir/indexes.ts';
 import { isFetched } from './datadir/marker.ts';
-import { observeAdoption } from './datadir/observe-adoption.ts';
 import { observeDatadir } from './datadir/observe-datadir.ts';
 import type { Dialect } from './dialect/dialect.ts';
 import { chooseDialect, dialects } from './dialect/index.ts';
-import { isPortTaken, observeConfinement, observePackage } from './observe-host.ts';
+import { isPortTaken } from './observe-host.ts';
+import { earlierOf, observeUpkeep, upkeepIn } from './observe-upkeep.ts';
 import type { Observed, ServerState } from './observed.ts';
 import { type MysqlOptions, packagesOf } from './options.ts';
 import { observeTurn } from './readers/observe.ts';
@@ -170,25 +166,6 @@ const watch = (
   return { watchedSince: watchedSince(sql, socket, dialect, reading) };
 };
 
-/** What only the host's files tell. */
-const observeFiles = async (
-  { options }: ProfileInput<MysqlOptions>,
-  ports: ServicePorts,
-  { dialect, unit, datadir }: Pick<Observed, 'unit' | 'datadir'> & { readonly dialect: Dialect },
-  ctx: CallContext,
-) => {
-  const { files } = ports;
-  const [client, adoption, ofPackage, timers, confinement, hold] = await Promise.all([
-    observeClient(files),
-    observeAdoption(files, options, dialect, datadir),
-    observePackage(ports, options.datadir, { dialect: dialect.name, unit, datadir }, ctx),
-    observeTimers(files),
-    observeConfinement(files, dialect),
-    observeHold(ports),
-  ]);
-  return { ...client, ...adoption, ...ofPackage, ...timers, ...confinement, ...hold };
-};
-
 /** One full observation of the server. Never throws. */
 export const observe = async (
   input: ProfileInput<MysqlOptions>,
@@ -220,27 +197,22 @@ export const observe = async (
   const isTaken = isDown && server.kind === 'unknown' && (await isPortTaken(ports.files, options.port));
   // Only the server's core package may be there: a program without its unit.
   const unitless = dialect.name === 'mariadb' && unit.kind === 'known' && unit.value.load === 'not-found';
-  // A server that is shutting down answers no queries, but may still be writing a copy.
-  const asksCopy =
-    dialect.name === 'mysql' && !(unit.kind === 'known' && unit.value.active === 'deactivating');
-  const asksTables = dialect.name === 'mysql' && server.kind === 'known' && server.value.clones === true;
   const { kept, marker, entries = [] } = lastKnown(datadir)?.value ?? {};
   const replication = server.kind === 'known' ? server.value.replication : undefined;
   const toMembers = { ...ports, sql: memberSql(ports, base.peers) };
   const isMember = marker?.kind === 'ok' && marker.value.decided;
-  const tls = await observeTls(options, base, ports.files, { dialect, isMember });
+  const earlier = earlierOf(base, { unit, server });
+  const tls = earlier ? earlier.tls : await observeTls(options, base, ports.files, { dialect, isMember });
   const asked = { dialect: dialect.name, socket: options.socket, replication };
-  const [whole, copies, leftOut, leftCopy, removing, blockers, applierBlockers, inFiles] = await Promise.all([
+  const [whole, copies, removing, blockers, applierBlockers, hold] = await Promise.all([
     server.kind === 'unknown' && because !== undefined
       ? unknown<ServerState>(because)
       : withSettings(input, base, ports, { dialect, unit, datadir, server, ...(tls && { tls }) }, ctx),
     copiesSeen(input, base, toMembers, dialect, datadir, ctx),
-    asksTables ? observeLeftOut(ports.sql, options.socket, base.at, ctx) : undefined,
-    asksCopy ? observeLeftCopy(ports, options.socket, base.host.bootId, ctx) : undefined,
     kept !== undefined && isRemoving(ports, input.service, ctx),
     observeBlockers(base, ports, asked, ctx),
     observeApplierBlockers(base, ports, asked, ctx),
-    observeFiles(input, ports, { dialect, unit, datadir }, ctx),
+    observeHold(ports),
   ]);
   return {
     dialect: dialect.name,
@@ -257,7 +229,7 @@ export const observe = async (
     ...(tls && { tls }),
     ...copies,
     ...upgrade,
-    ...inFiles,
+    ...hold,
     ...watch(ports, options, { dialect, datadir, server: whole }),
     ...(await observeCrash(input, base, ports, { dialect: dialect.name, unit, datadir, server })),
     ...(dialect.name === 'mariadb' && {
@@ -268,8 +240,6 @@ export const observe = async (
         whole.kind === 'known' ? whole.value : undefined,
       ),
     }),
-    ...(leftOut === undefined ? {} : { leftOut }),
-    ...(leftCopy === undefined ? {} : { leftCopy }),
     ...(base.rebuild?.kind === 'go' ? { rebuilds: true as const } : {}),
     ...(removing ? { removing: true as const } : {}),
     ...(base.dataBytes === undefined ? {} : { dataBytes: base.dataBytes }),
@@ -287,7 +257,6 @@ export const observe = async (
               { dialect, marker: marker.value, server: whole.value },
               ctx,
             ))),
-          lacking: await observeLacking(input, base, ports),
           ...(marker?.kind === 'ok'
             ? await observeWitness(
                 input,
@@ -297,10 +266,11 @@ export const observe = async (
                 ctx,
               )
             : {}),
-          ...(await observeContents(input, ports, { dialect, server: whole.value }, ctx)),
           ...(await observeTurn(input, base, toMembers, { dialect, server: whole.value }, ctx)),
-          ...(await observeLogs(ports, dialect, options.socket, whole.value, datadir, base.at.wall, ctx)),
         }
       : {}),
+    ...(earlier
+      ? upkeepIn(earlier)
+      : await observeUpkeep(input, base, ports, { dialect, unit, datadir, server: whole }, ctx)),
   };
 };

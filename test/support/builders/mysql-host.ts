@@ -5,6 +5,7 @@ import type { Row } from '../../../src/host/sql/port.ts';
 import type { Facts } from '../../../src/model/facts.ts';
 import { encodeMarker } from '../../../src/services/mysql/datadir/marker.ts';
 import { observe } from '../../../src/services/mysql/observe.ts';
+import type { Observed } from '../../../src/services/mysql/observed.ts';
 import { AnsweringSql } from '../fakes/answering-sql.ts';
 import { FakeClock } from '../fakes/clock.ts';
 import { FakeFiles } from '../fakes/files.ts';
@@ -47,7 +48,7 @@ export const host = () => {
     .on('user_privileges', []);
   // The profile asks for no more than these.
   const ports = { files, units, sql } as Partial<ServicePorts> as ServicePorts;
-  const look = (options = {}, more: Partial<Facts> = {}) =>
-    observe(inputOf(options), by.facts('i-1', more), ports, ctx);
+  const look = (options = {}, more: Partial<Facts> = {}, earlier?: Observed) =>
+    observe(inputOf(options), { ...by.facts('i-1', more), earlier }, ports, ctx);
   return { files, units, sql, look };
 };

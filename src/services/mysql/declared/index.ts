@@ -7,7 +7,7 @@ import type { Published } from '../../../model/report.ts';
 import { timed } from '../../common/check-verdict.ts';
 import { declaredReport } from '../../common/declared/agreement.ts';
 import { missingKeyStages } from '../../common/declared/stages.ts';
-import { attempt } from '../../common/observe.ts';
+import { attempt, earlierIn } from '../../common/observe.ts';
 import { roleStage } from '../../common/replication/role-stages.ts';
 import { bounded, observedDialect } from '../observe.ts';
 import type { Observed } from '../observed.ts';
@@ -63,10 +63,11 @@ export const withDeclared = (server: Profile<MysqlOptions, Observed>): Mysql => 
     // Side by side, so that a hung server costs a pass no more time.
     const [observed, catalog] = await Promise.all([
       server.observe(input, base, ports, ctx),
-      attempt(base.at, async () => {
-        const { dialect } = await observedDialect(ports, input.options);
-        return readCatalog(ports.sql, dialect.name, input.options, bounded(ctx));
-      }),
+      earlierIn<Seen>(base)?.catalog ??
+        attempt(base.at, async () => {
+          const { dialect } = await observedDialect(ports, input.options);
+          return readCatalog(ports.sql, dialect.name, input.options, bounded(ctx));
+        }),
     ]);
     return { ...observed, catalog };
   };

@@ -52,7 +52,8 @@ const questions: readonly Text[] = [
     " uptime, set_ups, stops FROM (SELECT MAX(IF(variable_name = 'UPTIME', variable_value, NULL)) AS uptime,",
     " SUM(variable_name = 'COM_CHANGE_MASTER' AND variable_value <> '0') AS set_ups,",
     " SUM(variable_name IN ('COM_STOP_SLAVE', 'COM_STOP_ALL_SLAVES') AND variable_value <> '0') AS stops",
-    ' FROM information_schema.global_status) AS counts',
+    ' FROM information_schema.global_status',
+    " WHERE variable_name IN ('UPTIME', 'COM_CHANGE_MASTER', 'COM_STOP_SLAVE', 'COM_STOP_ALL_SLAVES')) AS counts",
   ],
   [
     'SELECT grantee, privilege_type AS privilege FROM information_schema.user_privileges',

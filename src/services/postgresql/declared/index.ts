@@ -8,7 +8,7 @@ import type { Published } from '../../../model/report.ts';
 import { timed } from '../../common/check-verdict.ts';
 import { declaredReport } from '../../common/declared/agreement.ts';
 import { missingKeyStages } from '../../common/declared/stages.ts';
-import { attempt, withinAfterStartup } from '../../common/observe.ts';
+import { attempt, earlierIn, withinAfterStartup } from '../../common/observe.ts';
 import { openingNote } from '../../common/replication/notes.ts';
 import type { Input, PostgresqlOptions } from '../options.ts';
 import { accepts, type Catalog, named } from './catalog.ts';
@@ -60,10 +60,13 @@ export const withDeclared = <Observed extends object>(
 ): Profile<PostgresqlOptions, Observed & Seen> => ({
   ...server,
   validate: (input) => [...server.validate(input), ...declaredProblems(input)],
-  observe: async (input, ...rest) => {
-    if (!declares(input.options)) return server.observe(input, ...rest);
+  observe: async (input, base, ...rest) => {
+    if (!declares(input.options)) return server.observe(input, base, ...rest);
     // Side by side, so that a hung server costs a pass no more time.
-    const [observed, catalog] = await Promise.all([server.observe(input, ...rest), observe(input, ...rest)]);
+    const [observed, catalog] = await Promise.all([
+      server.observe(input, base, ...rest),
+      earlierIn<Seen>(base)?.catalog ?? observe(input, base, ...rest),
+    ]);
     return { ...observed, catalog };
   },
   desired: (input, facts, seen) => [

@@ -48,6 +48,7 @@ const setUp = (hung: string, kind: StepKind = 'package.install', more: Partial<F
     due: new Set([hung.startsWith('reading of') ? 'web' : hung]),
     did: [] as string[],
     read: [] as string[],
+    earlier: [] as unknown[],
     told: [] as number[],
     overtook: 0,
     woke: [] as string[],
@@ -62,7 +63,8 @@ const setUp = (hung: string, kind: StepKind = 'package.install', more: Partial<F
   const service = (name: string) =>
     boundService(name, {
       ...(name === 'mysql' ? { guards: true } : {}),
-      observe: async () => {
+      observe: async ({ earlier }) => {
+        if (name === 'mysql') seen.earlier.push(earlier);
         seen.read.push(name);
         if (hung === `reading of ${name}` && seen.did.length > 0) await hanging;
       },
@@ -83,7 +85,7 @@ const setUp = (hung: string, kind: StepKind = 'package.install', more: Partial<F
     conclude: (facts) => facts,
     readServices: async (base, services, ctx) => {
       for (const one of services) await one.observe(base, undefined as never, ctx);
-      return { ...base, observed: {} };
+      return { ...base, observed: { mysql: 'observed' } };
     },
     expireRoles: () => undefined,
     wakePeers: async () => void seen.woke.push(`after ${seen.did.join()}`),
@@ -159,6 +161,8 @@ describe('beside slow work', () => {
     await wake('mysql/record', 'mysql/role', 'web');
     expect(seen.did).toEqual(['mysql/copies', 'mysql/record', 'mysql/role']);
     expect(seen.read.filter((name) => name === 'web')).toHaveLength(1);
+    // Slow work may take hours, so the database is read whole.
+    expect(seen.earlier).not.toContain('observed');
     // Otherwise /ready would fail during all slow work.
     expect(seen.converged).toBe(true);
     release();
@@ -253,9 +257,11 @@ it('while the cluster has no primary, the roles come before all other work, but 
   });
   await wake('web', 'mysql/role');
   expect(seen.did).toEqual(['mysql/role']);
+  expect(seen.earlier.at(-1)).toBe('observed');
   clock.advance(15_000);
   await wake();
   await ended;
+  expect(seen.earlier.at(-1)).toBeUndefined();
   expect(seen.did).toEqual(['mysql/role', 'web']);
 });
 

@@ -44,6 +44,18 @@ describe('a host with a server', () => {
     ]);
   });
 
+  it('is not asked for its events again while the primary moves, unless it has restarted', async () => {
+    const { sql, units, look } = host();
+    const asked = (text: string) =>
+      sql.calls.filter(({ statements }) => statements.join().includes(text)).length;
+    const earlier = await look();
+    expect(await look({}, {}, earlier)).toEqual(earlier);
+    expect([asked('SHOW SLAVE STATUS'), asked('event_schema')]).toEqual([2, 1]);
+    units.put('mariadb.service', { active: 'active', sub: 'running', invocation: 'run-2' });
+    await look({}, {}, earlier);
+    expect(asked('event_schema')).toBe(2);
+  });
+
   it('is asked for the agent’s tables only where they are: asking one that is not is an error', async () => {
     const { sql, look } = host();
     sql.on('information_schema.tables', [{ name: 'identity' }]);

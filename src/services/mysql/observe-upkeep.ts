@@ -1,0 +1,92 @@
+/** Observes what no change of primary depends on: the server's contents, its backups, its package and its host. */
+
+import type { BaseFacts, ProfileInput, ServicePorts } from '../../engine/profile/profile.ts';
+import type { CallContext } from '../../model/call.ts';
+import { lastKnown } from '../../model/reading.ts';
+import { earlierIn } from '../common/observe.ts';
+import { observeClient } from './accounts/client.ts';
+import { observeLacking } from './backup/lacking.ts';
+import { observeLeftCopy, observeLogs, observeTimers } from './backup/observe.ts';
+import { observeContents } from './contents/observe.ts';
+import { observeLeftOut } from './datadir/clones.ts';
+import { observeAdoption } from './datadir/observe-adoption.ts';
+import type { Dialect } from './dialect/dialect.ts';
+import { observeConfinement, observePackage } from './observe-host.ts';
+import type { Observed } from './observed.ts';
+import type { MysqlOptions } from './options.ts';
+
+const fields = [
+  'clientMeets',
+  'confinedBy',
+  'contents',
+  'hasBackupTimer',
+  'hasLogTimer',
+  'hasProofTimer',
+  'lacking',
+  'leftCopy',
+  'leftOut',
+  'oldLogs',
+  'otherUnit',
+  'ownLogs',
+  'unfitLines',
+  'untouched',
+] as const satisfies readonly (keyof Observed)[];
+
+type Upkeep = Pick<Observed, (typeof fields)[number]>;
+
+/** The observation of the pass before, if this pass may take from it: the same start of a member's server has answered both times. */
+export const earlierOf = (base: BaseFacts, now: Pick<Observed, 'unit' | 'server'>): Observed | undefined => {
+  const earlier = earlierIn<Observed>(base);
+  if (earlier?.server.kind !== 'known' || now.server.kind !== 'known') return undefined;
+  const marker = lastKnown(earlier.datadir)?.value.marker;
+  const isSameStart =
+    now.unit.kind === 'known' && now.unit.value.invocation === lastKnown(earlier.unit)?.value.invocation;
+  return marker?.kind === 'ok' && marker.value.decided && isSameStart ? earlier : undefined;
+};
+
+export const upkeepIn = (observed: Observed): Upkeep =>
+  Object.fromEntries(fields.filter((name) => name in observed).map((name) => [name, observed[name]]));
+
+/** Never throws. */
+export const observeUpkeep = async (
+  input: ProfileInput<MysqlOptions>,
+  base: BaseFacts,
+  ports: ServicePorts,
+  {
+    dialect,
+    unit,
+    datadir,
+    server,
+  }: Pick<Observed, 'unit' | 'datadir' | 'server'> & { readonly dialect: Dialect },
+  ctx: CallContext,
+): Promise<Upkeep> => {
+  const [{ options }, { files }] = [input, ports];
+  const state = server.kind === 'known' ? server.value : undefined;
+  // A server that is shutting down answers no queries, but may still be writing a copy.
+  const asksCopy =
+    dialect.name === 'mysql' && !(unit.kind === 'known' && unit.value.active === 'deactivating');
+  const asksTables = dialect.name === 'mysql' && state?.clones === true;
+  const [leftOut, leftCopy, client, adoption, ofPackage, timers, confinement] = await Promise.all([
+    asksTables ? observeLeftOut(ports.sql, options.socket, base.at, ctx) : undefined,
+    asksCopy ? observeLeftCopy(ports, options.socket, base.host.bootId, ctx) : undefined,
+    observeClient(files),
+    observeAdoption(files, options, dialect, datadir),
+    observePackage(ports, options.datadir, { dialect: dialect.name, unit, datadir }, ctx),
+    observeTimers(files),
+    observeConfinement(files, dialect),
+  ]);
+  return {
+    ...(leftOut !== undefined && { leftOut }),
+    ...(leftCopy !== undefined && { leftCopy }),
+    ...client,
+    ...adoption,
+    ...ofPackage,
+    ...timers,
+    ...confinement,
+    ...(state && {
+      lacking: await observeLacking(input, base, ports),
+      ...(await observeContents(input, ports, { dialect, server: state }, ctx)),
+      ...(await observeLogs(ports, dialect, options.socket, state, datadir, base.at.wall, ctx)),
+    }),
+  };
+};
