@@ -144,8 +144,19 @@ export const takeBackup = async (
   return readRepositoryCatalog(work);
 };
 
+const unarchived = async (work: Work): Promise<number> =>
+  Number(await askServer(work, "SELECT count(*) FROM pg_ls_archive_statusdir() WHERE name LIKE '%.ready'"));
+
+/** pgBackRest waits for a constant time, so it is asked again while the archiver catches up. */
+const untilArchived = async (work: Work, before: number): Promise<unknown> =>
+  pgbackrest(work, 'check').catch(async (error: unknown) => {
+    const left = await unarchived(work).catch(() => before);
+    if (left >= before) throw error;
+    return untilArchived(work, left);
+  });
+
 /** Archives the WAL up to now. Recovery recognises a moment only by a later commit, so one is made first. */
 export const archiveNow = async (work: Work): Promise<void> => {
   await askServer(work, 'SELECT txid_current()');
-  await pgbackrest(work, 'check');
+  await untilArchived(work, await unarchived(work));
 };

@@ -1,5 +1,5 @@
 /** PostgreSQL's backups, restores and copies when they take long: they wait, show the time left, and end at a standstill. */
-import { appendFileSync } from 'node:fs';
+import { appendFileSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -7,9 +7,10 @@ import { ensurePackages } from '../../../lab/apt.ts';
 import { must } from '../../../lab/bed/run.ts';
 import { readRepositoryCatalog } from '../../../src/backup/pgbackrest/catalog.ts';
 import { restoreWith } from '../../../src/backup/pgbackrest/restore.ts';
-import { openRepositoryCatalog, takeBackup } from '../../../src/backup/pgbackrest/take.ts';
+import { archiveNow, openRepositoryCatalog, takeBackup } from '../../../src/backup/pgbackrest/take.ts';
 import { routeTo } from '../../../src/backup/pgbackrest/timelines.ts';
 import { runAsServer } from '../../../src/backup/pgbackrest/tool.ts';
+import { restoreScript } from '../../../src/services/postgresql/backup/desired-fill.ts';
 import { parseFillOutput } from '../../../src/services/postgresql/cluster/fill-output.ts';
 import { rewindFunction } from '../../../src/services/postgresql/cluster/rewind-script.ts';
 import { unlessStillFunction } from '../../../src/services/postgresql/cluster/still-script.ts';
@@ -67,6 +68,38 @@ describe('with PostgreSQL', { timeout: 200_000 }, () => {
       async () => ({}),
     );
     expect(lines).toContainEqual(expect.stringMatching(/^fetched \S+ \w+ of \S+ MiB, \w+ left$/));
+  });
+
+  it('the wait for WAL lasts while the archiver catches up, and ends when that stands still', async () => {
+    const { a } = await startArchivingServers();
+    await backUp(a);
+    appendFileSync(a.work.repository.configPath, 'archive-timeout=4\n');
+    const archiver = "SELECT pid FROM pg_stat_activity WHERE backend_type = 'archiver'";
+    await a.sql(`ALTER SYSTEM SET archive_command = 'sleep 0.3; ${await a.sql('SHOW archive_command')}'`);
+    await a.run('pg_ctl', 'reload');
+    const thaw = await freeze(a, archiver);
+    onTestFinished(thaw);
+    await a.sql("SELECT pg_logical_emit_message(false, '', ''), pg_switch_wal() FROM generate_series(1, 25)");
+    await expect(archiveNow(a.work)).rejects.toThrow('was not archived before');
+    thaw();
+    await archiveNow(a.work);
+    expect(a.waiting().length).toBeLessThan(2);
+  });
+
+  it("a new member's restore reports how much it has fetched", async () => {
+    const { a, b } = await startArchivingServers();
+    const { backups } = await backUp(a);
+    const [{ repository }, file] = [b.work, join(b.home, 'progress')];
+    const { bin = '', datadir } = repository.server;
+    await b.kill();
+    rmSync(datadir, { recursive: true });
+    const argv = ['bash', '-c', restoreScript(repository), 'fill', bin, `host=${a.home}`, datadir, file];
+    expect(await runAsServer(b.work, argv)).toMatchObject({ code: 0, stderr: '' });
+    const total = Math.floor((backups[0]?.line.dataBytes ?? 0) / 1_024) * 1_024;
+    expect(parseFillOutput(readFileSync(file, 'utf8'))).toEqual({
+      fillError: '',
+      copied: { bytes: total, total },
+    });
   });
 
   it('a rewind reports how much it has copied', async () => {

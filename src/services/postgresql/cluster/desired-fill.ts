@@ -82,7 +82,7 @@ if [ "$method" = rewind ] && [ ! -e ${rewindingName} ]; then
 fi
 [ -z "$kept" ] || [ -e "$kept" ] || [ ! -e data ] || mv -T data "$kept"
 rm -rf data .hostkeel-copy
-if [ "$method" != restore ] || ! bash ${restoreScriptPath(input)} "$bin" "$source" "$PWD/.hostkeel-copy"; then
+if [ "$method" != restore ] || ! bash ${restoreScriptPath(input)} "$bin" "$source" "$PWD/.hostkeel-copy" ${fillError}; then
   rm -rf .hostkeel-copy
   try unless_still "$bin/pg_basebackup" --no-password --checkpoint=fast --no-manifest --progress --dbname="$source" --pgdata=.hostkeel-copy
 fi
