@@ -48,6 +48,7 @@ import { haltOf } from './replication/desired/broken.ts';
 import { errantStages } from './replication/desired/errant.ts';
 import { holdStages } from './replication/desired/hold.ts';
 import { publishServerInSync, serverInSyncStages } from './replication/desired/in-sync.ts';
+import { logSizeStages } from './replication/desired/log-size.ts';
 import { markerOf, promotion } from './replication/desired/role-input.ts';
 import { takeoverStages } from './replication/desired/takeover.ts';
 import { unblockStages } from './replication/desired/unblock.ts';
@@ -178,6 +179,7 @@ const serverProfile: Profile<MysqlOptions, Observed> = {
       ...backupStages(input, facts, observed),
       ...firstBackupStages(input, facts),
       ...leftCopyStages(input, observed),
+      ...logSizeStages(input, facts, observed),
       ...logExpiryStages(input, facts, observed),
     ],
   publish: (input, observed, facts) => ({

@@ -181,6 +181,8 @@ export interface ServerState {
   readonly origin?: Origin;
   /** The expiry of binary logs in seconds; 0 for never. */
   readonly logExpiry?: number;
+  /** max_binlog_size. */
+  readonly maxLogBytes?: number;
   /** The path prefix of the binary logs; absent when the server writes none. */
   readonly logBase?: string;
   /** Names of variables that SET PERSIST left in the data directory. */

@@ -9,7 +9,7 @@ import type { CallContext } from '../../../model/call.ts';
 import type { Dialect } from '../dialect/dialect.ts';
 import type { Observed, OldLog, ServerState, SourceLogs } from '../observed.ts';
 
-/** The number of files in one purge. Servers make them up to 1 GiB each. */
+/** The number of files in one purge. The next pass goes on. */
 const batchSize = 20;
 
 /**

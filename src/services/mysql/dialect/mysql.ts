@@ -90,6 +90,7 @@ const questions: readonly Text[] = [
     ' @@global.read_only AS read_only, @@global.super_read_only AS super_read_only,',
     ' @@global.skip_networking AS skip_networking, @@global.gtid_executed AS executed,',
     ' @@global.binlog_expire_logs_seconds AS log_expiry, @@global.log_bin_basename AS log_base,',
+    ' @@global.max_binlog_size AS max_log,',
     ` @@global.${leadVariable.mysql} AS applier_init,`,
     tlsColumns,
     " (SELECT COUNT(*) FROM information_schema.plugins WHERE plugin_name = 'clone' AND plugin_status = 'ACTIVE') AS clones",
@@ -123,6 +124,7 @@ const readServer = (answers: readonly (readonly Row[])[]): ServerBase => {
     semiSyncSource: flag(answers[3]?.[0], 'value'),
     ...(answers[3]?.[0] === undefined ? { lacksSemiSync: true as const } : {}),
     persisted: column(answers[2], 'name'),
+    ...(row?.['max_log'] === undefined ? {} : { maxLogBytes: number(row, 'max_log') }),
     ...(row?.['log_expiry'] === undefined ? {} : { logExpiry: number(row, 'log_expiry') }),
     ...(text(row, 'log_base') === '' ? {} : { logBase: text(row, 'log_base') }),
     bypass: nonSystemAccounts(
