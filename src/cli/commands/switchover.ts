@@ -80,7 +80,7 @@ export const command: Command = {
     flag('yes', 'start the switchover'),
     flag(
       'force',
-      'disconnect clients whose locks or statements would block the switchover, and accept a replication backlog',
+      "disconnect clients that would block the switchover, skip PostgreSQL's checkpoint, and let Orchestrator's takeover accept a backlog",
     ),
     timeoutOption('switchover'),
   ],

@@ -24,7 +24,7 @@ const roughly = (seconds: number): string => {
 };
 
 const paceText = ({ secondsLeft, stillSeconds }: NonNullable<ServerReport['backlog']>): string => {
-  if (stillSeconds !== undefined) return `none applied for ${showDuration(stillSeconds * 1_000)}`;
+  if (stillSeconds !== undefined) return `the current one has taken ${showDuration(stillSeconds * 1_000)}`;
   return secondsLeft === undefined ? 'no estimate yet' : `about ${roughly(secondsLeft)}`;
 };
 

@@ -16,6 +16,7 @@ import { type DurabilityEvaluation, evaluateClusterDurability } from './durabili
 import { remarksOf } from './durability-remarks.ts';
 import { equipmentProblems, settingWarnings } from './equipment.ts';
 import type { ClusterEvaluation, Host, OverviewInput } from './input.ts';
+import { pendingSwitchoverText } from './pending-switchover.ts';
 import { asReader } from './readers.ts';
 import { coveredChecks, primaryOf, replicaOf, type Server } from './servers.ts';
 import { followingText, sourceOf, sourceRemarks, standbyOf } from './source.ts';
@@ -250,7 +251,7 @@ export const evaluateReplicated = (
     ...whole,
     zoneRisks:
       holder && placed.length === voting.length ? voterRisks(placed, holder, top?.lossless?.acks) : undefined,
-    sentence: `${whole.sentence}${catchingUp}${pace?.text ?? ''}`,
+    sentence: `${whole.sentence}${catchingUp}${pace?.text ?? ''}${whole.moving ? '' : pendingSwitchoverText(hosts)}`,
     ...(pace?.backlog && { backlog: pace.backlog }),
     ...(top && { epoch: top.epoch }),
     standby: standbyOf(

@@ -188,7 +188,7 @@ export const fillWants = (pass: Pass, { bin }: Binaries, { server, fill }: Membe
   const [copy, origin] =
     restoring.length > 0
       ? ['restore', `the repository, or else ${nameOfVoter(from)}`]
-      : ['copy', nameOfVoter(from)];
+      : ['copy', `${nameOfVoter(from)}${rewinds ? ', by pg_rewind' : ''}`];
   const because = `it comes from ${origin}`;
   const kept = fill?.keeps
     ? `${keptPrefix}${new Date(fill.at).toISOString().slice(0, 19).replaceAll(/\W/g, '')}`

@@ -23,6 +23,7 @@ import { sourceIn } from './connection.ts';
 import { checkpointReport } from './desired-checkpoint.ts';
 import type { MemberFile, ServerState } from './observed.ts';
 import { positions } from './position.ts';
+import { isFresh } from './rejoin.ts';
 import {
   activeEpoch,
   incarnationOf,
@@ -200,6 +201,17 @@ const isRestarting = ({ service }: Input, facts: Facts, observed: Observed): boo
 const isStarting = ({ unit }: Observed): boolean =>
   unit.kind === 'known' && !['inactive', 'failed'].includes(unit.value.active);
 
+/** Rewound data takes no connections until it has replayed the WAL since the common checkpoint. */
+const recoversFromRewind = (input: Input, facts: Facts, observed: Observed): boolean => {
+  const member = memberOf(observed);
+  return (
+    member?.fill?.method === 'rewind' &&
+    observed.cluster?.isDown === true &&
+    isFresh(input, facts, member) &&
+    isStarting(observed)
+  );
+};
+
 const ofPrimary = (present: Present): Published => {
   const { facts, server } = present;
   const list = lastKnown(facts.roles)?.value.voters.at(-1);
@@ -263,7 +275,8 @@ export const publishMember = (input: Input, observed: Observed, facts: Facts): P
       ...(member && { server: member.server, adopted: member.adopted === true }),
       ...(facts.dataBytes !== undefined && { dataBytes: facts.dataBytes }),
       ...(facts.rebuild?.kind === 'go' && { rebuilds: true }),
-      ...(isOrdered && isUnattached(facts, input.service) && { rejoins: true }),
+      ...(((isOrdered && isUnattached(facts, input.service)) ||
+        recoversFromRewind(input, facts, observed)) && { rejoins: true }),
       ...(observed.cluster?.isDown &&
         !isRestarting(input, facts, observed) && { down: true, starts: isStarting(observed) }),
     }),

@@ -7,7 +7,6 @@ import type { Observed } from '../observed.ts';
 import type { Input } from '../options.ts';
 import type { MemberFile, ServerState } from './observed.ts';
 import { collide, divergence, isSameTimeline, showLsn, spansOf, tipOf } from './position.ts';
-import type { Present } from './present.ts';
 import type { HolderReport } from './reports.ts';
 import { memberOf, serverOf, witnessNoteOf } from './reports.ts';
 import { hasCaughtUp, isStray } from './testimony.ts';
@@ -47,7 +46,7 @@ export const deadEndOf = ({ later }: ServerState, source: string): Obstacle | un
 export const obstacleOf = (
   input: Input,
   facts: BaseFacts,
-  { member, server }: Pick<Present, 'member' | 'server'>,
+  { member, server }: { readonly member: MemberFile; readonly server: ServerState },
   primary: HolderReport,
 ): Obstacle | undefined => {
   if (member.phase === 'blank') return { kind: 'copy', because: 'this server is blank' };

@@ -2,12 +2,16 @@
 
 import { describe, expect, it } from 'vitest';
 import { loadConfig } from '../../../../src/config/load.ts';
+import { serverReport } from '../../../../src/failover/role/server-report.ts';
 import type { Facts } from '../../../../src/model/facts.ts';
-import { known } from '../../../../src/model/reading.ts';
+import { known, unknown } from '../../../../src/model/reading.ts';
 import { profiles } from '../../../../src/services/index.ts';
 import type { MemberFile, ServerState } from '../../../../src/services/postgresql/cluster/observed.ts';
+import { publishMember } from '../../../../src/services/postgresql/cluster/present.ts';
 import { obstacleOf } from '../../../../src/services/postgresql/cluster/rejoin.ts';
 import type { HolderReport } from '../../../../src/services/postgresql/cluster/reports.ts';
+import type { Observed } from '../../../../src/services/postgresql/observed.ts';
+import * as by from '../../../support/builders/mysql.ts';
 import { main, sourceOf } from '../../config/sample.ts';
 import { inputOf, load, running } from './sample.ts';
 
@@ -94,4 +98,15 @@ describe('a server whose WAL the primary lacks', () => {
     const own = { member: { phase: 'member' } as MemberFile, server: { executed } as ServerState };
     expect(obstacleOf(inputOf(), seen, own, primary)?.kind).toBe(kind);
   });
+});
+
+it.each([
+  ['rewind', true],
+  ['copy', false],
+])('a server that replays its WAL after a %s says that it rejoins: %s', (method, rejoins) => {
+  const facts = by.facts('i-2');
+  const member = { kind: 'ok', value: { server: 'new', phase: 'member', fill: { method } } };
+  const files = known({ member, order: { kind: 'absent' } }, facts.at);
+  const observed = { ...running().observed, cluster: { files, server: unknown('it starts'), isDown: true } };
+  expect(serverReport.decode(publishMember(inputOf({}), observed as Observed, facts)).rejoins).toBe(rejoins);
 });

@@ -57,3 +57,13 @@ it('says that writers are slowed, and for whom', () => {
     { name: 'cluster_commit_delay_seconds', values: [{ value: 0.04 }] },
   ]);
 });
+
+it('names a switchover that waits for its checkpoint, and no dry run', () => {
+  const sentenceWith = (more: object) =>
+    overviewIn({ hosts: { 'i-3': { status: { inquiry: { id: '1', from: 'i-1', to: 'i-2', ...more } } } } })
+      .sentence;
+  expect(sentenceWith({ checkpoints: true })).toMatch(
+    / A switchover to orders-2 begins after a checkpoint\.$/,
+  );
+  expect(sentenceWith({})).not.toContain('switchover');
+});
