@@ -57,6 +57,8 @@ export const showProgress = (
   { bytes: done, total }: { readonly bytes: number; readonly total: number },
   elapsedMs: number,
 ): string => {
+  // At first, the time is mostly that of the preparations.
+  if (done < total / 100) return `${showSize(done)} of ${showSize(total)}`;
   const leftMs = Math.ceil((elapsedMs * Math.max(0, total - done)) / done / 1_000) * 1_000;
   return `${showSize(done)} of ${showSize(total)}, ${showDuration(leftMs)} left`;
 };

@@ -66,7 +66,9 @@ if [ -n "$saved" ] && [ ! -e "$saved" ] && [ -d data/pg_wal ] && [ ! -e ${rewind
   sync .
 fi
 if [ "$method" = rewind ] && [ ! -e ${rewindingName} ]; then
-  try "$bin/psql" -Xwq --dbname="$source" --command='SET statement_timeout = 0' --command=CHECKPOINT || withdraw
+  # Before version 16, pg_rewind takes the source's timeline from its last checkpoint. That takes as long as its buffers are large.
+  [ "$(cat data/PG_VERSION)" -ge 16 ] && checkpoint= || checkpoint=--command=CHECKPOINT
+  try "$bin/psql" -Xwq --dbname="$source" --command='SET statement_timeout = 0' $checkpoint || withdraw
   # pg_rewind brings the source's ALTER SYSTEM along.
   cp data/postgresql.auto.conf .hostkeel-auto.conf || : >.hostkeel-auto.conf
   touch ${rewindingName}
