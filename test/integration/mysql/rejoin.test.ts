@@ -215,7 +215,8 @@ describe.each([
     async (_, statement, question) => {
       const [old, next] = pair();
       await old.query('CREATE DATABASE side');
-      await old.query('CREATE TABLE side.plain ENGINE=MyISAM SELECT 1 AS a');
+      await old.query('CREATE TABLE side.plain (a INT) ENGINE=MyISAM');
+      await old.query('INSERT INTO side.plain VALUES (1)');
       await old.query('CREATE TABLE side.full SELECT 1 AS a');
       const had = await column(old, question);
       await leaveWaiting(old, ['INSERT INTO app.t VALUES (95)']);
