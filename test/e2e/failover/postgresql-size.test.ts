@@ -77,6 +77,14 @@ it('a checkpoint of half a minute on a slow disk causes no election', async () =
   expect(await topEpoch(cluster.aws)).toMatchObject({ elected: 'switchover' });
 }, 600_000);
 
+// By itself the server would spread it over 54 minutes.
+it('the successor checkpoints at once, so that no crash or rewind replays its time as a replica', async () => {
+  const [primary] = await rolesOf(cluster.hosts);
+  const isOnTimeline =
+    'SELECT (left(redo_wal_file, 8) = left(pg_walfile_name(pg_current_wal_lsn()), 8))::int FROM pg_control_checkpoint()';
+  await expect.poll(() => sql(primary, isOnTimeline), patiently).toBe('1');
+});
+
 it('a logical consumer that has stopped reading does not change the successor', async () => {
   await underLoad(cluster, async (_, [primary, ...replicas]) => {
     const consumer = 'pg_recvlogical -d postgres --slot=cdc --create-slot --start --file=-'.split(' ');

@@ -1,6 +1,6 @@
 /**
  * Stage `<service>/checkpoint`: before a switchover the primary writes its dirty buffers while its clients go on, so that its shutdown has
- * few left. Pure.
+ * few left. After a promotion it does so at once. Pure.
  */
 
 import type { ServerReport } from '../../../failover/role/server-report.ts';
@@ -16,9 +16,12 @@ import { noteStep, type Pass, sqlStep } from './steps.ts';
 
 type Seen = Omit<Pass, 'stage'> & { readonly server: ServerState };
 
-/** Each checkpoint writes what became dirty during the one before. The session goes on after the agent has left it. */
+/** The session goes on after the agent has left it. */
+const detach = `SET application_name = '${checkpointSession}'; SET client_connection_check_interval = 0`;
+
+/** Each checkpoint writes what became dirty during the one before. */
 const statements = [
-  `SET application_name = '${checkpointSession}'; SET client_connection_check_interval = 0`,
+  detach,
   // No loop: after a minor upgrade of its package, the running server may be unable to load PL/pgSQL.
   'CHECKPOINT; CHECKPOINT; CHECKPOINT',
 ];
@@ -32,6 +35,20 @@ export const checkpointReport = ({ input, facts, server }: Seen): NonNullable<Se
   return { running, ...(id !== undefined && !running && redo !== server.redo && { doneFor: id }) };
 };
 
+/**
+ * The server spreads its first checkpoint over minutes. Until that ends, its crash recovery and every rewind from it begin at its last
+ * restartpoint, and before version 16 pg_rewind misreads its timeline. The replicas attach first, because commits wait for them.
+ */
+const afterPromotion = (seen: Seen): readonly DesiredStage[] => {
+  const [{ server }, { service }] = [seen, seen.input];
+  const commits = server.acknowledgers > 0 || server.standbyNames === '';
+  const isDue = commits && server.redoTimeline < server.timeline && !server.isCheckpointing;
+  if (!isDue) return [];
+  const [stage, because] = [`${service}/checkpoint`, 'this timeline has no checkpoint yet'];
+  const step = sqlStep({ ...seen, stage }, 'first', [detach, 'CHECKPOINT'], because, { attemptMs });
+  return [sideStage({ service, name: stage, timeoutMs: 60_000, because }, [step])];
+};
+
 export const checkpointStages = (seen: Seen): readonly DesiredStage[] => {
   const { input, facts, server } = seen;
   const { service } = input;
@@ -39,7 +56,9 @@ export const checkpointStages = (seen: Seen): readonly DesiredStage[] => {
   const [id] = inquiriesIn(facts)
     .flatMap((inquiry) => (inquiry.checkpoints ? [inquiry.id] : []))
     .toSorted();
-  if (server.readOnly || id === undefined || checkpointReport(seen).doneFor === id) return [];
+  if (server.readOnly) return [];
+  if (id === undefined) return afterPromotion(seen);
+  if (checkpointReport(seen).doneFor === id) return [];
   const [pass, noted] = [{ ...seen, stage: `${service}/checkpoint` }, checkpointNote(service)];
   const because = 'a switchover will stop the server';
   const steps = [

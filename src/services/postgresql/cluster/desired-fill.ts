@@ -44,6 +44,10 @@ const stillMs = 600_000;
 const lostSource =
   'connection to server|server closed the connection|could not (receive|send) data|SSL SYSCALL error|SSL connection has been closed|terminating connection';
 
+/** pg_rewind needs a checkpoint on the source's timeline. That takes as long as its buffers are large. */
+const untilCheckpointed = `SET statement_timeout = 0;
+SELECT 'CHECKPOINT' FROM pg_control_checkpoint() WHERE left(redo_wal_file, 8) <> left(pg_walfile_name(pg_current_wal_lsn()), 8) \\gexec`;
+
 /** Safe to repeat after a kill at any line. Data on which pg_rewind has begun and not ended is useless. */
 const fillScript = (input: Input): string => {
   const { order, member, fillError, role } = memberPlacesOf(input);
@@ -66,9 +70,7 @@ if [ -n "$saved" ] && [ ! -e "$saved" ] && [ -d data/pg_wal ] && [ ! -e ${rewind
   sync .
 fi
 if [ "$method" = rewind ] && [ ! -e ${rewindingName} ]; then
-  # Before version 16, pg_rewind takes the source's timeline from its last checkpoint. That takes as long as its buffers are large.
-  [ "$(cat data/PG_VERSION)" -ge 16 ] && checkpoint= || checkpoint=--command=CHECKPOINT
-  try "$bin/psql" -Xwq --dbname="$source" --command='SET statement_timeout = 0' $checkpoint || withdraw
+  printf '%s\\n' ${shellWord(untilCheckpointed)} | try "$bin/psql" -Xwq --set=ON_ERROR_STOP=1 --dbname="$source" || withdraw
   # pg_rewind brings the source's ALTER SYSTEM along.
   cp data/postgresql.auto.conf .hostkeel-auto.conf || : >.hostkeel-auto.conf
   touch ${rewindingName}

@@ -97,19 +97,6 @@ const rewindGrants = [
   `GRANT EXECUTE ON FUNCTION pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean), pg_read_binary_file(text), pg_read_binary_file(text, bigint, bigint, boolean) TO ${replicator}`,
 ];
 
-/**
- * Before version 16, pg_rewind takes a server's timeline from its last checkpoint, and the one after a promotion is spread over
- * minutes. A primary that is lost meanwhile would need a copy. The request hastens that checkpoint, and need not be waited for.
- */
-const checkpointSteps = (context: Context): readonly Want[] =>
-  Number.parseInt(context.server.version, 10) < 16
-    ? [
-        sqlStep(context, 'checkpoint', ['CHECKPOINT'], 'pg_rewind needs one on this timeline', {
-          attemptMs: 200,
-        }),
-      ]
-    : [];
-
 /** This commit waits for no replica, because none may be able to log in without it. */
 const replicatorWants = (context: Context): readonly Want[] => {
   const { input, facts, server, role } = context;
@@ -133,7 +120,6 @@ const replicatorWants = (context: Context): readonly Want[] => {
   ];
   return [
     sqlStep(context, 'replicator', statements, because),
-    ...checkpointSteps(context),
     noteStep(context, noted.write({ set }), because),
   ];
 };

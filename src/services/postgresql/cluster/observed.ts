@@ -83,7 +83,8 @@ export interface ServerState extends BasicState {
   readonly isStalled: boolean;
   /** The LSN at which its last checkpoint or restartpoint began. */
   readonly redo: string;
-  /** It writes its dirty buffers for a switchover. */
+  readonly redoTimeline: number;
+  /** It writes its dirty buffers at the agent's request. */
   readonly isCheckpointing: boolean;
   readonly hasReplicator: boolean;
   /** Slots of clients that nobody reads. `pinsRows`: by hot_standby_feedback it holds up the primary's VACUUM. */

@@ -38,6 +38,7 @@ const detailsQuery = `WITH settings AS (SELECT * FROM pg_settings) SELECT json_b
   'acknowledgers', (SELECT count(*) FROM pg_stat_get_wal_senders() WHERE state = 'streaming' AND sync_priority > 0),
   'isStalled', EXISTS (SELECT FROM pg_stat_get_activity(NULL) WHERE wait_event = 'SyncRep' AND query_start < now() - interval '3 s'),
   'redo', (pg_control_checkpoint()).redo_lsn,
+  'redoTimeline', (pg_control_checkpoint()).timeline_id,
   'isCheckpointing', EXISTS (SELECT FROM pg_stat_activity WHERE application_name = '${checkpointSession}' AND usename = current_user),
   'hasReplicator', EXISTS (SELECT FROM pg_authid WHERE rolname = '${replicator}' AND rolcanlogin AND rolreplication),
   'limits', (SELECT json_object_agg(name, setting::int) FROM settings WHERE name IN (${list(limitSettings)})),
@@ -65,6 +66,7 @@ type Details = Pick<
   | 'acknowledgers'
   | 'isStalled'
   | 'redo'
+  | 'redoTimeline'
   | 'isCheckpointing'
   | 'hasReplicator'
   | 'limits'
