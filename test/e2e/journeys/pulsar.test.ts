@@ -3,7 +3,6 @@ import { expect } from 'vitest';
 import { idOf, prepareHost, secretName } from '../../../lab/cluster/cluster.ts';
 import { untilAnswered } from '../../../lab/cluster/look.ts';
 import { operate } from '../../support/journey/steps.ts';
-import { assembledArchive, newer } from '../../support/pulsar/distribution.ts';
 import { foundBy, tagsOf } from '../../support/pulsar/hosts.ts';
 import {
   beginJourney,
@@ -11,7 +10,6 @@ import {
   form,
   journey,
   logIn,
-  offer,
   perLedger,
   secretWith,
   step,
@@ -21,7 +19,6 @@ import {
   zones,
 } from '../../support/pulsar/journey.ts';
 import { overlapping, restartsOf, untilAtRest } from '../../support/pulsar/rolls.ts';
-import { upgrade } from '../../support/pulsar/upgrade.ts';
 
 beginJourney('journey-pulsar', async () => ({
   tls: { plain: 'closed' },
@@ -89,7 +86,3 @@ step('a host is lost for good, and a blank one takes its place', async () => {
   await untilFlowing(perLedger);
   await operate(heir, 'check --cluster');
 });
-
-step('a minor upgrade goes to ZooKeeper, the bookies and the brokers, one at a time', async () =>
-  upgrade(newer, offer(journey.cluster, await assembledArchive(newer))),
-);

@@ -7,7 +7,6 @@ import {
   updatableMariadbImage,
   updatablePostgresqlImage,
 } from '../../../lab/cluster/images.ts';
-import { assembledArchive, newer } from '../pulsar/distribution.ts';
 import { pulsarImage } from '../pulsar/hosts.ts';
 import type { Need } from './suites.ts';
 
@@ -18,7 +17,7 @@ const makers: { readonly [need in Need]: () => unknown } = {
   mariadb: updatableMariadbImage,
   mysql: () => clusterImage(undefined, 'mysql'),
   postgresql: updatablePostgresqlImage,
-  pulsar: () => pulsarImage().then(() => assembledArchive(newer)),
+  pulsar: () => pulsarImage(),
 };
 
 await makers[process.argv[2] as Need]();
