@@ -18,7 +18,7 @@ import { describeFailure } from './failure.ts';
 import { commandHelp, overview } from './help.ts';
 import { checkArguments, findVerb, parseOptions } from './parse.ts';
 import { isDirectory } from './paths.ts';
-import { objectionTo } from './reach.ts';
+import { objectionTo, takesDefaultGroup } from './reach.ts';
 import { route } from './remote/route.ts';
 
 /** Commands of other tools, and their equivalents here. The nearest spelling would suggest the wrong command. */
@@ -71,7 +71,11 @@ const runCommand = async (
   world: World,
 ): Promise<Exit | number> => {
   const { command } = await entry.load();
-  const { args, options } = parseOptions(rest, entry.name, command);
+  const [typed, group] = [parseOptions(rest, entry.name, command), world.env['HOSTKEEL_GROUP']];
+  const { args, options } =
+    group && world.job === undefined && takesDefaultGroup(command, typed)
+      ? parseOptions([`--group=${group}`, ...rest], entry.name, command)
+      : typed;
   if (optionFlag(options, 'help')) {
     world.stdout.write(commandHelp(entry, command));
     return 'ok';

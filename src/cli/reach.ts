@@ -12,7 +12,7 @@ import {
 } from './command.ts';
 
 export const remoteOptions: readonly OptionSpec[] = [
-  valued('group', 'NAME', 'reach the hosts of this Auto Scaling group through SSM'),
+  valued('group', 'NAME', 'reach the hosts of this Auto Scaling group through SSM; default HOSTKEEL_GROUP'),
   valued('host', 'HOST', 'run on this member: a name, address, instance id, primary or replica'),
   valued('region', 'REGION', "with --group: the AWS region; default AWS_REGION, else the profile's"),
   valued('profile', 'PROFILE', 'with --group: the AWS CLI profile'),
@@ -31,6 +31,11 @@ export const namesElsewhere = (options: Options): boolean =>
 
 /** They name files of the machine on which they are typed. */
 export const localOptions = ['config', 'root', 'home'];
+
+/** Whether HOSTKEEL_GROUP stands for `--group` in this call: it can be carried, and names no other way. */
+export const takesDefaultGroup = (command: Command, call: Call): boolean =>
+  [...localOptions, 'group', 'via', 'store'].every((name) => call.options[name] === undefined) &&
+  command.reach?.(call).on !== undefined;
 
 /** The effect of a command that shows a plan unless it has `--yes`. */
 export const withYes = (options: Options, plan: Reach['effect']): Reach['effect'] =>

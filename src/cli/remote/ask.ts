@@ -24,7 +24,7 @@ export const askMember = async (
   const here = [`--config=${ctx.paths.config}`, `--root=${ctx.paths.root}`, ...argv];
   return capturing(
     { ...ctx, options: { ...ctx.options, group, host } },
-    async (quiet) => (await carry(quiet, { argv, reach })) ?? dispatch(here, ctx.table, quiet),
+    async (quiet) => (await carry(quiet, { argv, reach, isBrief: true })) ?? dispatch(here, ctx.table, quiet),
   );
 };
 

@@ -13,8 +13,10 @@ import { type Greeted, greetBest } from './greet.ts';
 import { needMember } from './members.ts';
 import { askMembers, peerChannel } from './peer-channel.ts';
 
-/** A command to run, or the id of a job to attach to. */
-export type Errand = { readonly argv: readonly string[]; readonly reach: Reach } | { readonly id: string };
+/** A command to run, or the id of a job to attach to. `isBrief`: a step of another command, to which nobody attaches. */
+export type Errand =
+  | { readonly argv: readonly string[]; readonly reach: Reach; readonly isBrief?: true }
+  | { readonly id: string };
 
 export interface Captured {
   readonly code: number;
@@ -109,7 +111,7 @@ export const runOn = async (
             live: ctx.live === true,
           }
         : undefined;
-    if (order?.looks === false)
+    if (order?.looks === false && !('isBrief' in errand))
       ctx.stderr.write(`${running ? 'already running ' : ''}on ${host.name}; to attach again: ${attach}\n`);
     return follow(ctx, channel, greeted, { id, order, attach });
   };

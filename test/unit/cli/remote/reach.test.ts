@@ -71,3 +71,10 @@ it.each([
     stderr: expect.stringContaining(words),
   });
 });
+
+it('HOSTKEEL_GROUP stands for --group, except in a call that is about this machine', async () => {
+  const typed = (line: string) => run(line.split(' '), table, { env: { HOSTKEEL_GROUP: 'orders' } });
+  expect((await typed('restore --into back')).stderr).toContain('give its absolute path');
+  expect((await typed('status --config /x --region eu-west-1')).stderr).toContain('--region needs --group');
+  expect((await typed('config schema')).code).toBe(0);
+});
