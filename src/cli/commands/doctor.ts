@@ -1,5 +1,6 @@
 /** `agent doctor`: tests each thing that this host needs, and gives a remedy for each failure. */
 
+import { loadIdentity } from '../../config/stored-candidate.ts';
 import { openAgent } from '../../daemon/wiring/open.ts';
 import { readVitals } from '../../host/vitals/read.ts';
 import { columns } from '../../lib/columns.ts';
@@ -15,6 +16,7 @@ import { keysProbe } from '../doctor/keys.ts';
 import { packageProbes } from '../doctor/packages.ts';
 import { metadataProbe, rootProbe } from '../doctor/privileges.ts';
 import { insideProbes, probesFor } from '../doctor/probes.ts';
+import { storedProbe } from '../doctor/stored.ts';
 import { backupsOf } from './with-backups.ts';
 
 const timeoutMs = 15_000;
@@ -104,8 +106,14 @@ const probesOf = async (
 
 /** The setup on AWS is reviewed only if AWS answers at all. Otherwise each part would repeat that failure. */
 const examineHost = async (ctx: CommandContext): Promise<readonly Finding[]> => {
-  const opened = await openAgent(ctx);
-  const findings = await examine(await probesOf(opened, ctx), timeoutMs);
+  const isStored = (await loadIdentity(ctx.paths.config)) !== undefined;
+  const ofStore = await examine(isStored ? [storedProbe(ctx)] : [], timeoutMs);
+  // A host that could never read the store has no configuration for the other probes.
+  const opened = await openAgent(ctx).catch((error: unknown) => {
+    if (exitOf(ofStore) === 'ok') throw error;
+  });
+  if (opened === undefined) return ofStore;
+  const findings = [...(await examine(await probesOf(opened, ctx), timeoutMs)), ...ofStore];
   if (findings.some(({ subject, outcome }) => ['identity', 'members'].includes(subject) && outcome !== 'ok'))
     return findings;
   const { signal, env } = ctx;

@@ -34,6 +34,7 @@ export interface Condition extends Pick<Alert, 'key' | 'summary' | 'remedy' | 's
     | 'durability'
     | 'source'
     | 'backup'
+    | 'configuration'
     | 'disk';
   readonly severity: 'warning' | 'critical';
   /** Undefined: an alert may neither fire nor end. */
@@ -43,7 +44,14 @@ export interface Condition extends Pick<Alert, 'key' | 'summary' | 'remedy' | 's
 }
 
 /** Any host can tell that these have ended. The others need the host that reported them. */
-export const clusterKinds: readonly string[] = ['failover', 'loss', 'down', 'redundancy', 'durability'];
+export const clusterKinds: readonly string[] = [
+  'failover',
+  'loss',
+  'down',
+  'redundancy',
+  'durability',
+  'configuration',
+];
 
 const nameOf = ({ overview }: HostView, id: string): string =>
   overview.members.find(({ instance }) => instance === id)?.name ?? id;
@@ -174,6 +182,21 @@ const availability = (view: HostView): readonly Condition[] => {
   ];
 };
 
+/** Nobody follows a version that Terraform has stored, or that has waited for the window. */
+const configuration = ({ overview: { rollout } }: HostView): readonly Condition[] =>
+  rollout === undefined
+    ? []
+    : [
+        {
+          key: 'configuration',
+          kind: 'configuration',
+          severity: 'warning',
+          summary: `Version ${rollout.newest.id} of the stored configuration has failed.`,
+          remedy: 'agent config status',
+          holds: rollout.state === 'failed' || rollout.state === 'rolling-back',
+        },
+      ];
+
 const backupChecks: { readonly [check: string]: string } = {
   backup: 'Backups',
   'backup-archive': 'Uploads of the logs',
@@ -244,6 +267,7 @@ export const conditionsOf = (view: HostView): readonly Condition[] => [
   ...failover(view),
   ...losses(view),
   ...availability(view),
+  ...configuration(view),
   ...(view.verdicts ?? []).flatMap((verdict) => ofVerdict(view, verdict)),
 ];
 

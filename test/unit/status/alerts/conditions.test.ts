@@ -71,3 +71,11 @@ it.each([
   expect([verdict.outcome, 'warning' in verdict]).toEqual(['pass', expected.length > 0]);
   expect(holding({ verdicts: [verdict] })).toEqual(expected);
 });
+
+it.each([
+  ['failed', ['configuration warning']],
+  ['rolling', []],
+] as const)('a stored version that is %s has the conditions %j', (state, conditions) => {
+  const rollout = { newest: { store: 'ssm:/c', id: '2', at: 0 }, state, sentence: '', hosts: [] };
+  expect(holding({ overview: { ...overviewIn(), rollout } })).toEqual(conditions);
+});
