@@ -67,6 +67,8 @@ export interface ConfigurationDetails {
   readonly digests: { readonly [part: string]: string };
   /** What its rollout waits for. */
   readonly waitsFor?: string | undefined;
+  /** It has taken the version, and a server does not run with all of it yet. */
+  readonly unapplied?: { readonly state: 'waiting' | 'scheduled'; readonly because: string } | undefined;
   /** Why it has rejected the newest version, or the target. */
   readonly rejection?: string | undefined;
   /** Why it cannot follow the store. */

@@ -31,6 +31,8 @@ export interface Verdict {
     readonly because: string;
     readonly remedy: string;
   };
+  /** The server has restarted, and still lacks configured values. `scheduled`: until the maintenance window. */
+  readonly unapplied?: 'waiting' | 'scheduled';
   /** The check is about these parts only, such as namespaces. Their names are published to peers. */
   readonly parts?: readonly string[];
   /** The process that the service's checks are about. */

@@ -92,6 +92,8 @@ export interface UnitWant {
   readonly ifPresent?: true;
   /** Before a governed restart: leadership is yielded first, for instance. */
   readonly beforeRestart?: readonly Step[];
+  /** In a preview: the primary itself will restart for these settings, which no switchover spares it. */
+  readonly interruptsPrimary?: true;
   /** Restart the unit although it has loaded the wanted settings. Gives the reason, and how the restart is governed. */
   readonly again?: Pick<UnitWant, 'restart' | 'restartBecause' | 'beforeRestart' | 'because'> & {
     /** The unit works meanwhile, so the restart waits for `window`. */

@@ -41,6 +41,7 @@ const restartsOf = (
   return {
     restarts: [...new Set(units.map(({ service }) => service.name))],
     primary: touchesPrimary ? (voters > 1 ? 'switchover' : 'interruption') : undefined,
+    restartsPrimary: (voters > 1 && units.some((unit) => unit.interruptsPrimary)) || undefined,
     window: units.find(({ window }) => window?.isOpen === false)?.window?.times,
   };
 };

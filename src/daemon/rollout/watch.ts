@@ -93,7 +93,9 @@ export class ConfigurationWatch {
     const { loaded } = this.#deps.agent;
     const digests = this.#digests.get(loaded) ?? partDigests(loaded.raw ?? {});
     this.#digests.set(loaded, digests);
-    return { digests, ...this.rollout?.details };
+    const verdict = this.#deps.board.latest?.verdicts.find(({ unapplied }) => unapplied !== undefined);
+    const unapplied = verdict?.unapplied && { state: verdict.unapplied, because: verdict.found };
+    return { digests, unapplied, ...this.rollout?.details };
   }
 
   /** Reads the store soon, because somebody looks at the status, and may just have stored a version. */

@@ -52,7 +52,10 @@ const isRollout: Check = (v) =>
   [v.loaded, v.newest, v.target].every(isVersion) &&
   (v.outcome === undefined || hasTexts(v.outcome, 'result', 'instance'));
 const isConfiguration: Check = (v) =>
-  isFields(v) && isFields(v.digests) && [v.waitsFor, v.rejection, v.failure].every(isAbsentOr(isText));
+  isFields(v) &&
+  isFields(v.digests) &&
+  (v.unapplied === undefined || hasTexts(v.unapplied, 'state', 'because')) &&
+  [v.waitsFor, v.rejection, v.failure].every(isAbsentOr(isText));
 
 /** Fields that are only displayed. An invalid one is dropped, and the rest of the answer still counts. */
 const shown: { readonly [K in 'about' | 'reasons' | 'serving']: Check } = {

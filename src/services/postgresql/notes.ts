@@ -65,3 +65,12 @@ export const checkpointNote = declareNote('<service>.checkpoint', 'A switchover 
   id: field.text('of its inquiry'),
   redo: field.text("where the server's last checkpoint began at that time"),
 });
+
+export const loweredNote = declareNote(
+  '<service>.lowered',
+  'The primary restarts unasked to lower its limits',
+  {
+    settings: field.text('the fingerprint of the settings that lower them'),
+    start: field.text("the unit's invocation before the restart"),
+  },
+);

@@ -24,6 +24,8 @@ const rowOf = (
   const { rollout } = status;
   if (rollout === undefined)
     return { ...row, state: details?.digests['configuration'] ? 'waiting' : 'files' };
+  if (details?.unapplied && stateFor(rollout, target) === 'taken')
+    return { ...row, version: rollout.loaded?.id, ...details.unapplied };
   // It has yet to hear that the version for which it waits has failed.
   if (rollout.state === 'waiting' && isSameVersion(rollout.loaded, target))
     return { ...row, state: 'taken', version: target?.id };

@@ -11,6 +11,8 @@ export interface ChangeCost {
   readonly restarts: readonly string[];
   /** What the primary's restart takes: a switchover, or an interruption where there is no other voter. */
   readonly primary?: 'switchover' | 'interruption' | undefined;
+  /** After the switchover, the new primary restarts too. */
+  readonly restartsPrimary?: true | undefined;
   readonly window?: WindowTimes | undefined;
   /** The changed services of which no asked host could tell. */
   readonly unknown: readonly string[];
@@ -54,13 +56,21 @@ export const exitOfRollout: { readonly [state in ConfigStatus['state']]: Exit } 
   scheduled: 'pending',
 };
 
-export const costText = ({ changes, restarts, primary, window, unknown }: ChangeCost): string => {
+export const costText = ({
+  changes,
+  restarts,
+  primary,
+  restartsPrimary,
+  window,
+  unknown,
+}: ChangeCost): string => {
   if (changes.length === 0 && restarts.length === 0) return 'cost: nothing, no value changes on the hosts';
   const parts = [
     restarts.length === 0
       ? 'a reload on each host'
       : `restarts of ${restarts.join(', ')}, one host at a time`,
     primary === 'switchover' && 'a switchover',
+    restartsPrimary && 'then no writes while the new primary restarts to lower a limit',
     primary === 'interruption' && 'no writes while the only server restarts',
     window && `waiting for the maintenance window, ${showWindow(window)}`,
     unknown.length > 0 && `perhaps restarts of ${unknown.join(', ')}`,

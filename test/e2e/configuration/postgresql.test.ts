@@ -7,7 +7,8 @@ storedConfigurationOf({
   server: 'postgresql',
   yaml: hurried(postgresqlYaml, 'cycle: 10s', 'discovery: 10s', 'restart_interval: 1s'),
   service: 'db',
-  setting: { max_files_per_process: 777 },
-  query: 'SHOW max_files_per_process',
+  setting: { max_locks_per_transaction: 777 },
+  query: 'SHOW max_locks_per_transaction',
+  rollback: { value: '64', cost: 'a switchover; then no writes while the new primary restarts' },
   fatal: { huge_pages: 'on', huge_page_size: '4MB' },
 });

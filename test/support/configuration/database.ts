@@ -12,13 +12,22 @@ interface Scenario extends JourneyOptions {
   /** It needs a restart, and `query` then answers 777. */
   readonly setting: object;
   readonly query: string;
+  /** What `query` answers without the setting, and what the way back costs. */
+  readonly rollback: { readonly value: string; readonly cost: string };
   /** The server accepts it, and does not start with it. */
   readonly fatal: object;
 }
 
 const patiently = { timeout: 600_000, interval: 1_000 };
 
-export const storedConfigurationOf = ({ service, setting, query, fatal, ...options }: Scenario): void => {
+export const storedConfigurationOf = ({
+  service,
+  setting,
+  query,
+  rollback,
+  fatal,
+  ...options
+}: Scenario): void => {
   const step = beginJourney(options);
   const fileOf = (settings: object) =>
     fileWith(life.cluster, withOptions(options.yaml, service, { settings }));
@@ -30,6 +39,7 @@ export const storedConfigurationOf = ({ service, setting, query, fatal, ...optio
     expect((await agent(primary, 'config', 'show', '--origin')).stdout).toContain(
       `expected: 3 # ${store}@1:`,
     );
+    expect((await agent(primary, 'doctor')).stdout).toMatch(/^stored configuration +ok +version 1 in/m);
   });
 
   step('a plan shows the cost, and neither it, a mistaken file nor a host stores anything', async () => {
@@ -104,14 +114,19 @@ export const storedConfigurationOf = ({ service, setting, query, fatal, ...optio
     await untilAnswered(primary, ['status'], 0, `the configuration of ${one.name} differs from that of`);
   });
 
+  step('one command takes the setting back on all servers', async () => {
+    expect(await config(life.cluster, 0, 'rollback', '--yes')).toContain(rollback.cost);
+    for (const host of await roles()) expect(await sql(host, query)).toBe(rollback.value);
+  });
+
   step('a text that Terraform stores is rolled out, and the command leaves it alone', async () => {
-    const Value = `${withOptions(options.yaml, service, { settings: setting })}configuration: { managed_by: terraform }\n`;
+    const Value = `${withOptions(options.yaml, service, {})}configuration: { managed_by: terraform }\n`;
     await life.cluster.aws.world.clients.ssm.send(
       new PutParameterCommand({ Name: store.slice(4), Value, Type: 'String', Overwrite: true }),
     );
     expect(await config(life.cluster, 4, 'apply', fileOf({}), '--yes')).toContain('Terraform owns');
     expect(await config(life.cluster, 0, 'status', '--wait')).toContain(
-      'version 4 of the configuration is in force on 3 of 3',
+      'version 5 of the configuration is in force on 3 of 3',
     );
   });
 

@@ -3,22 +3,11 @@
 import { isMoving } from '../../../failover/election/outage.ts';
 import { isOpen, type WindowTimes, windowAt } from '../../../model/maintenance.ts';
 import { lastKnown } from '../../../model/reading.ts';
-import type { UnitWant, Want } from '../../../model/want.ts';
-import { placesOf } from '../places.ts';
+import type { UnitWant } from '../../../model/want.ts';
 import type { ServerState } from './observed.ts';
-import { memberPlacesOf } from './places.ts';
 import { limitSettings } from './program.ts';
-import {
-  activeEpoch,
-  holderReport,
-  isHolder,
-  memberDiskOf,
-  memberOf,
-  reportBy,
-  serverOf,
-} from './reports.ts';
+import { activeEpoch, holderReport, isHolder, memberOf, reportBy, serverOf } from './reports.ts';
 import type { Pass } from './steps.ts';
-import { removeStep, writeStep } from './steps.ts';
 
 type Rule = Pick<UnitWant, 'restart' | 'restartBecause'>;
 
@@ -28,10 +17,6 @@ const isNeededToAcknowledge = ({ input, facts }: Pass, { streams }: ServerState)
   streams &&
   facts.peers.filter(({ instance }) => reportBy(input, facts, instance).durability?.acknowledges).length <
     (activeEpoch(facts)?.lossless?.acks ?? 0);
-
-const isRequested = ({ input, facts, observed }: Pass): boolean =>
-  observed.unit.kind === 'known' &&
-  facts.state.restartRequests?.[placesOf(input).unit] === observed.unit.value.invocation;
 
 const ruleOf = (pass: Pass, server: ServerState | undefined, isPending: boolean): Rule => {
   const { facts, observed } = pass;
@@ -108,17 +93,4 @@ export const governed = (pass: Pass, unit: UnitWant): UnitWant => {
     ...(because !== undefined && { again: { ...rule, because, canWait: true } }),
     ...(times && { window: { times, isOpen: isOpen(times, facts.at.wall) } }),
   };
-};
-
-/** Marks the restart that an operator has requested of a primary whose limits are to be lowered. */
-export const loweringWants = (pass: Pass): readonly Want[] => {
-  const [server, { lowering }] = [serverOf(pass.observed), memberPlacesOf(pass.input)];
-  if (server === undefined) return [];
-  const isWanted = !server.readOnly && server.raised.length > 0 && isRequested(pass);
-  if (isWanted === memberDiskOf(pass.observed)?.isLowering) return [];
-  return [
-    isWanted
-      ? writeStep(pass, lowering, '', `the restart lowers ${server.raised.join(', ')}`)
-      : removeStep(pass, lowering, 'the restart is over'),
-  ];
 };

@@ -22,7 +22,8 @@ import { databaseOf } from '../options.ts';
 import { placesOf } from '../places.ts';
 import { passwordFile } from './connection.ts';
 import { fillWants, orderWants } from './desired-fill.ts';
-import { governed, loweringWants } from './desired-restart.ts';
+import { withLowering } from './desired-lowering.ts';
+import { governed } from './desired-restart.ts';
 import type { MemberDisk, MemberFile } from './observed.ts';
 import { memberPlacesOf } from './places.ts';
 import { memberProgram, startFiles } from './program.ts';
@@ -194,13 +195,15 @@ const runningWants = (pass: Pass, single: Program, reads: readonly FileWant[]): 
   return [
     ...files,
     ...passwordFile(input, facts),
-    ...loweringWants(pass),
     ...tornLockWants(pass),
-    ...wants.map((want): Want => {
-      if (want.kind === 'file') return { ...want, lasting: true };
+    ...wants.flatMap((want): readonly Want[] => {
+      if (want.kind === 'file') return [{ ...want, lasting: true }];
       return want.kind === 'unit'
-        ? { ...governed(pass, want), ...(hasServed ? { inUse: true } : { noWayBack: true }) }
-        : want;
+        ? withLowering(pass, {
+            ...governed(pass, want),
+            ...(hasServed ? { inUse: true } : { noWayBack: true }),
+          })
+        : [want];
     }),
   ];
 };

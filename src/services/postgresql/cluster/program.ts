@@ -20,6 +20,15 @@ const controlNames = {
   max_locks_per_transaction: 'max_locks_per_xact',
 };
 
+/** PostgreSQL's own, except for the senders. */
+export const defaultLimits: { readonly [name in keyof typeof controlNames]: number } = {
+  max_connections: 100,
+  max_worker_processes: 8,
+  max_wal_senders: 24,
+  max_prepared_transactions: 0,
+  max_locks_per_transaction: 64,
+};
+
 export const limitSettings: readonly string[] = Object.keys(controlNames);
 
 /** Arguments of the server, which no file overrides. After a crash it must start again by the script. */
@@ -69,7 +78,7 @@ exec "$postgres" "$@"
 
 const configText = (input: Input): string =>
   [
-    line('max_wal_senders', 24),
+    line('max_wal_senders', defaultLimits.max_wal_senders),
     line('max_replication_slots', 24),
     line('include', `${placesOf(input).data}/${fileNames.settings}`),
     ...roleSettings.map((name) =>

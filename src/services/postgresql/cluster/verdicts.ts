@@ -1,6 +1,7 @@
 /** The checks of a member's role, and its answer to load balancers. Pure. */
 
 import type { BaseFacts } from '../../../engine/profile/profile.ts';
+import { windowAt } from '../../../model/maintenance.ts';
 import type { Reading } from '../../../model/reading.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Serving } from '../../../model/verdict.ts';
@@ -149,7 +150,7 @@ export const tablespaceProblem = ({ tablespaces }: ServerState) =>
       };
 
 /** Only warns: a limit that is still high harms nothing, and must not hold up the restarts that lower it. */
-const settingsVerdict = ({ service }: Input, server: ServerState): CheckVerdict => {
+const settingsVerdict = ({ service, options }: Input, server: ServerState, now: number): CheckVerdict => {
   const { raised, readOnly: isStandby } = server;
   const say = defineCheck(
     'settings',
@@ -165,8 +166,10 @@ const settingsVerdict = ({ service }: Input, server: ServerState): CheckVerdict 
     `higher than configured: ${raised.join(', ')}`,
     `the primary must lower it first, by a restart that interrupts writes: agent restart ${service}`,
   ];
+  const window = options.maintenance_window && windowAt(options.maintenance_window, now);
   return {
     ...say('pass', because, remedy),
+    unapplied: window && window.opens > now ? 'scheduled' : 'waiting',
     ...(!isStandby && { warning: { kind: 'limits', because, remedy } }),
   };
 };
@@ -227,7 +230,7 @@ export const memberVerdicts = (
       ...say(...find(checked)),
       ...(find === lag && server.lagSeconds !== undefined && { measure: lagMeasure(server.lagSeconds) }),
     })),
-    settingsVerdict(input, server),
+    settingsVerdict(input, server, base.at.wall),
     slotsVerdict(server),
   ];
 };

@@ -37,6 +37,7 @@ const stateOf = ({ pg, server, db }: Node): ServerState => {
       system: '1',
       oldestWal: 0n,
       redo: '0/0',
+      redoTimeline: Number.POSITIVE_INFINITY,
       isCheckpointing: false,
       segmentBytes: 16n * 1024n ** 2n,
       isMember: true,
