@@ -71,8 +71,8 @@ it('fills a gap from a member, and the rows in it can be restored', async () => 
 }, 400_000);
 
 it('starts a backup for a gap that no member can fill', async () => {
-  const lost = await archiveRow(4);
-  await archiveRow(5);
+  const before = await archived();
+  await archiveRow(4);
   await untilStreamed(cluster.hosts, 'before the purge');
   for (const host of cluster.hosts) {
     const [file] = (await sql(host, 'FLUSH LOCAL BINARY LOGS; SHOW MASTER STATUS')).split('\t');
@@ -82,6 +82,9 @@ it('starts a backup for a gap that no member can fill', async () => {
     // Only the archive's run can start a backup now.
     await host.run(['systemctl', 'stop', 'hostkeel-backup.timer']);
   }
+  // A replica's timer may have archived the same row from its own log.
+  const lost = (await archived()).filter((folder) => !before.includes(folder));
+  await archiveRow(5);
   await primary.run(['rm', '-r', ...lost]);
   await walk();
   await expect.poll(backups, patiently).toHaveLength(2);
