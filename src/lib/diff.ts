@@ -2,7 +2,7 @@
 import { structuredPatch } from 'diff';
 
 const secretKey =
-  /((?:^|[\s"'{,;])["']?[\w.-]*(?:password|passwd|passphrase|secret|token|credential|private[_-]?key|api[_-]?key)[\w.-]*["']?\s*(?:[:=]|\s)\s*)(\S.*)$/i;
+  /((?:^|[\s"'{,;])["']?[\w.-]*(?:password|passwd|passphrase|secret|token|credential|private[_-]?key|api[_-]?key)[\w.-]*["']?\s*(?:[:=]|\s)\s*)(\S.*)$/is;
 const named = /^["']?\[secret [^\]]+\]["']?,?$/;
 
 /** A key that names where a secret lies (`CredentialsConfigFile`) holds a path, not the secret. */

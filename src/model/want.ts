@@ -132,6 +132,8 @@ export interface ValidationWant {
 export interface DoWant {
   readonly kind: 'do';
   readonly step: Step;
+  /** In a preview: the command changes nothing, and this exit code rejects the configuration. */
+  readonly refusesWith?: number;
   /** The step knows nothing of `--root`, so it is refused below another root. */
   readonly onHost?: true;
 }

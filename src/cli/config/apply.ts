@@ -157,7 +157,9 @@ const change = async (ctx: CommandContext, to: Destination, file: SourceFile): P
 export const apply = async (ctx: CommandContext): Promise<Exit> => {
   const [, path] = ctx.args;
   if (path === undefined) throw new UsageError('config apply needs a FILE', 'config');
-  const file = await readOne(diskSource, path, { name: 'configuration', absent: 'correct its name' });
+  const read = await readOne(diskSource, path, { name: 'configuration', absent: 'correct its name' });
+  // To YAML these are the same text, and the difference would show every line.
+  const file = { ...read, text: read.text.replace(/^\uFEFF/, '').replaceAll('\r\n', '\n') };
   const to = await openForChange(ctx);
   const { newest, status } = to;
   const isOpen =

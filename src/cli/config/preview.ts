@@ -15,6 +15,7 @@ import { profiles } from '../../services/index.ts';
 import type { ChangeCost, ConfigPreview } from '../../status/reports/stored-config.ts';
 import type { CommandContext } from '../command.ts';
 import { needStored } from './member.ts';
+import { checkSettings } from './settings-check.ts';
 
 const unitsOf = (service: BoundService, facts: Facts) =>
   service.desired({ ...facts, isPreview: true }).flatMap(runningUnits);
@@ -49,9 +50,12 @@ const restartsOf = (
 export const preview = async (ctx: CommandContext, file: SourceFile): Promise<ConfigPreview> => {
   const present = await loadConfig(ctx.paths.config, profiles);
   const { loaded, overridden, elsewhere } = await (await needStored(ctx, () => present.config)).admit(file);
-  const { agent } = await openAgent({ ...ctx, startupMs: commandStartupMs, candidate: loaded });
-  const { services, cycle } = await agent.assembly(ctx.signal);
+  const { agent, adapters } = await openAgent({ ...ctx, startupMs: commandStartupMs, candidate: loaded });
+  const { services, cycle, ports } = await agent.assembly(ctx.signal);
   const facts = await cycle.read(ctx.signal);
+  const validators = { processes: adapters.processes, sql: ports.service.sql };
+  for (const service of services)
+    await checkSettings({ service, facts, ports: validators, signal: ctx.signal });
   const changes = differing(partDigests(present.raw), partDigests(loaded.raw));
   // Wants end at a wait, such as for a download, and so may not reach the unit.
   const undecided = services.filter(

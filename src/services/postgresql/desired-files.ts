@@ -124,6 +124,15 @@ export const candidateFile = (input: Input, { settings }: Lines): FileWant => ({
   because: 'PostgreSQL checks new settings before they are used',
 });
 
+const refusedCode = 78;
+
+/** A preview checks a temporary file, whose name and line numbers would say nothing to the reader. */
+const previewScript = `folder=$(mktemp -d) && trap 'rm -r "$folder"' EXIT && cat >"$folder/settings" || exit
+said=$("$0" -D "$folder" --config-file="$folder/settings" -C port 2>&1)
+[ $? = 1 ] || exit 0
+printf '%s\\n' "$said" | sed -E '/ contains errors/d; s/^.*(LOG|FATAL|DETAIL|HINT):  //; s/ in file .*//' >&2
+exit ${refusedCode}`;
+
 /**
  * Has the server's program read new settings before they reach its file; empty once it has accepted them. A running server
  * would only log a bad line, and then fail at its next start.
@@ -131,7 +140,7 @@ export const candidateFile = (input: Input, { settings }: Lines): FileWant => ({
 export const checkWants = (
   input: Input,
   stage: string,
-  { state }: Facts,
+  { state, isPreview }: Facts,
   { bin, major }: Binaries,
   lines: Lines,
 ): readonly Want[] => {
@@ -143,19 +152,23 @@ export const checkWants = (
   const { path, because } = file;
   const argv = [`${bin}/postgres`, '-D', folder, `--config-file=${path}`, '-C', 'port'];
   const id = `${stage}/command.run/settings`;
+  const command = { id, kind: 'command.run', ...as, directory: '/', timeoutMs: 30_000, because } as const;
+  if (isPreview) {
+    const step = {
+      ...command,
+      argv: ['/bin/sh', '-c', previewScript, `${bin}/postgres`],
+      input: file.content,
+    };
+    return [{ kind: 'do', step, refusesWith: refusedCode }];
+  }
   const steps: readonly Step[] = [
     note(stage, accepted.write({ tried: hash }), 'these settings are tried'),
     { ...file, id: `${stage}/file.write/${path}`, kind: 'file.write' },
     {
-      id,
-      kind: 'command.run',
+      ...command,
       argv,
-      ...as,
-      directory: '/',
-      timeoutMs: 30_000,
       shown: 'checking the settings',
       remedy: `correct services.${input.service}.options.settings`,
-      because,
     },
     note(stage, accepted.write({ hash }), 'PostgreSQL accepts these settings'),
   ];

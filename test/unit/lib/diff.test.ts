@@ -108,3 +108,7 @@ describe('a diff never shows', () => {
     expect(diff.split('\n').slice(3)).toEqual(['-password=[redacted]', '+password=[redacted]']);
   });
 });
+
+it('hides a password in a line that ends with CRLF', () => {
+  expect(unifiedDiff('f', 'a: 1\r\n', 'a: 1\r\npassword: hunter2\r\n')).toContain('+password: [redacted]');
+});

@@ -3,9 +3,9 @@ import type { Processes } from '../../../host/processes/port.ts';
 import type { Sql } from '../../../host/sql/port.ts';
 import { messageOf } from '../../../lib/message.ts';
 import { withNotes } from '../../../model/note.ts';
-import type { StepOf } from '../../../model/step.ts';
+import type { StepKinds } from '../../../model/step.ts';
 import { validationNote } from '../../../model/validation-note.ts';
-import { type Executors, type StepContext, within } from '../executor.ts';
+import type { Executors } from '../executor.ts';
 
 /** Timeout of the validation, ms. It takes one second, and longer on a busy machine. */
 const PROGRAM_MS = 15_000;
@@ -15,7 +15,7 @@ const SERVER_MS = 2_000;
 const MAX_LINES = 40;
 const MAX_LENGTH = 300;
 
-type ValidationStep = StepOf<'settings.judge'>;
+type ValidationStep = StepKinds['settings.judge'];
 
 /** A log line without its timestamp and thread number. */
 const withoutLogPrefix = (line: string): string =>
@@ -32,10 +32,10 @@ const complaints = (output: string): readonly string[] =>
 const runValidator = async (
   processes: Processes,
   { argv, user, data }: ValidationStep,
-  context: StepContext,
+  signal: AbortSignal,
 ) => {
   const options = { user, scratch: data, description: 'hostkeel: would the server take these settings' };
-  const { stderr } = await processes.runTransient(argv, options, within(context, PROGRAM_MS));
+  const { stderr } = await processes.runTransient(argv, options, { signal, deadlineMs: PROGRAM_MS });
   return complaints(stderr);
 };
 
@@ -43,31 +43,36 @@ const runValidator = async (
 const known = async (
   sql: Sql,
   { target, question }: ValidationStep,
-  context: StepContext,
+  signal: AbortSignal,
 ): Promise<string[] | null> => {
-  const [rows = []] = await sql.query(target, [question], within(context, SERVER_MS));
+  const [rows = []] = await sql.query(target, [question], { signal, deadlineMs: SERVER_MS });
   return rows.map((row) => String(Object.values(row)[0]));
 };
 
-export const validationExecutors = ({
-  processes,
-  sql,
-}: {
+interface ValidationPorts {
   readonly processes: Processes;
   readonly sql: Sql;
-}): Pick<Executors, 'settings.judge'> => ({
-  'settings.judge': async (step, context) => {
-    const [output, names] = await Promise.all([
-      runValidator(processes, step, context).catch((error: unknown) => {
-        context.signal.throwIfAborted();
-        return [messageOf(error)];
-      }),
-      known(sql, step, context).catch(() => null),
-    ]);
-    const note = validationNote(step.note).value({ lines: step.lines, said: output, known: names });
-    return {
-      changed: true,
-      record: (state) => withNotes(state, { [step.note]: note }),
-    };
+}
+
+/** The note that has the answers. */
+export const askValidator = async (
+  { processes, sql }: ValidationPorts,
+  step: ValidationStep,
+  signal: AbortSignal,
+) => {
+  const [output, names] = await Promise.all([
+    runValidator(processes, step, signal).catch((error: unknown) => {
+      signal.throwIfAborted();
+      return [messageOf(error)];
+    }),
+    known(sql, step, signal).catch(() => null),
+  ]);
+  return { [step.note]: validationNote(step.note).value({ lines: step.lines, said: output, known: names }) };
+};
+
+export const validationExecutors = (ports: ValidationPorts): Pick<Executors, 'settings.judge'> => ({
+  'settings.judge': async (step, { signal }) => {
+    const notes = await askValidator(ports, step, signal);
+    return { changed: true, record: (state) => withNotes(state, notes) };
   },
 });
