@@ -43,13 +43,21 @@ const cameBetween = (address: string): OperatorError =>
     'see agent config history, take that change into your file, and apply it again',
   );
 
+/** The usual remedy names the hosts' policy. */
+const asCaller = (error: unknown): never => {
+  if (!(error instanceof ProviderError) || error.fault !== 'denied') throw error;
+  const remedy =
+    "use credentials with the policy of agent iam-policy --config-apply; never give it to a host's role";
+  throw new OperatorError('noperm', error.message, remedy);
+};
+
 const openDestination = async (ctx: CommandContext): Promise<Destination> => {
   optionMs(ctx.options, 'timeout', '10m or 1h');
   const named = optionText(ctx.options, 'store');
   const status = named === undefined ? await askReport<ConfigStatus>(ctx, ['config', 'status']) : undefined;
   const address = named ?? status?.store ?? '';
   const store = createConfigStore(address, callersAws(ctx, status?.region));
-  const newest = await store.newest();
+  const newest = await store.newest().catch(asCaller);
   return { address, store, caller: callerOf(ctx), newest, status };
 };
 
@@ -106,12 +114,7 @@ const validateAlone = async (file: SourceFile, store: string): Promise<undefined
 };
 
 const put = async ({ store, newest, caller, address }: Destination, text: string): Promise<string> => {
-  const id = await store.put(text, newest?.id, caller).catch((error: unknown) => {
-    if (!(error instanceof ProviderError) || error.fault !== 'denied') throw error;
-    const remedy =
-      "use credentials with the policy of agent iam-policy --config-apply; never give it to a host's role";
-    throw new OperatorError('noperm', error.message, remedy);
-  });
+  const id = await store.put(text, newest?.id, caller).catch(asCaller);
   if (id === undefined) throw cameBetween(address);
   return id;
 };

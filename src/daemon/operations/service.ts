@@ -98,7 +98,9 @@ const restart = async (deps: Deps, name: string): Promise<ServiceReport> => {
     throw refusal(
       want.restartBecause,
       want.restartRemedy ??
-        (service.guards ? `agent switchover --yes && agent restart ${name}` : `agent explain ${name}`),
+        (service.guards
+          ? `agent switchover --yes && agent restart ${name} --host ${deps.agent.assembled?.identity.instance}`
+          : `agent explain ${name}`),
     );
   await deps.state.update((before) => withRestartRequest(before, unit, state.invocation));
   deps.wakeups.wake('agent restart');

@@ -89,8 +89,8 @@ export const startText = (
   loaded: LoadedRecord,
   before: LoadedRecord | undefined,
 ): string => {
-  // systemd counts its own restarts, and begins again at a start that was asked for.
-  if (unit.restarts > 0) return `${unit.name} had ended by itself, and was restarted`;
+  // systemd counts its own restarts, and begins again at a start that was asked for. A fence ends a server too.
+  if (unit.restarts > 0) return `${unit.name} had ended, and was restarted`;
   if (before === undefined) return `${unit.name} started`;
   return `${unit.name} restarted${before.cold === loaded.cold ? '' : ' with changed settings'}`;
 };

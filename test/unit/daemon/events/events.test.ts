@@ -199,7 +199,7 @@ it('records each process of a service once, with the reason', async () => {
     'db.service started',
     'db.service restarted',
     'db.service restarted with changed settings',
-    'db.service had ended by itself, and was restarted',
+    'db.service had ended, and was restarted',
   ]);
 });
 
