@@ -19,9 +19,16 @@ const forOwnCluster =
     return other === undefined ? route(view, query) : { status: 503, body: `not of that ${other}\n` };
   };
 
+/** A router holds new connections at its first 503, so a busy primary keeps its 200 there. Under its lease no other can be one. */
+const takesClients = async (view: OwnView, query: URLSearchParams): Promise<boolean> => {
+  const { primary, silent } = await view.serving();
+  if (query.get('connections') !== 'new') return primary;
+  return (primary || (silent === 'slow' && view.wasPrimary?.() === true)) && view.admits?.() !== false;
+};
+
 /** A primary whose commits hang keeps its 200: it still answers reads, and no other host could take its clients. */
 const primary = async (view: OwnView, query: URLSearchParams): Promise<Answer> =>
-  (await view.serving()).primary && (query.get('connections') !== 'new' || view.admits?.() !== false)
+  (await takesClients(view, query))
     ? { status: 200, body: view.commitsHang?.() ? 'commits hang\n' : 'primary\n' }
     : { status: 503, body: 'not primary\n' };
 

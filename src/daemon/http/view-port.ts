@@ -31,6 +31,8 @@ export interface OwnView {
   ownStatus(): PeerStatus | undefined;
   /** Whether this host is the primary or a replica, read within the last 0.5 s. */
   serving(): Promise<Serving>;
+  /** It holds the lease, and its server has answered as a primary within the last seconds. */
+  wasPrimary?(): boolean;
   /** Whether the primary's commits have hung for some seconds. */
   commitsHang?(): boolean;
   /** False while a switchover is about to disconnect the primary's clients. */

@@ -8,6 +8,8 @@ import type { Serving } from '../../model/verdict.ts';
 const servingMaxAgeMs = 500;
 /** Maximum age of an answer while the server is about to become writable, ms. */
 const activationMaxAgeMs = 50;
+/** How long after its last answer a slow primary counts as busy, and not as hung; ms. */
+const busyMs = 5_000;
 
 const nothing = (because: string): Serving => ({ primary: false, replica: false, because });
 const slow = (because: string): Serving => ({ ...nothing(because), silent: 'slow' });
@@ -26,6 +28,8 @@ export class ServingCache {
   #currentAt: number | undefined;
   /** The newest query has ended, and found a server that answers and is no primary. */
   #isReadOnly = false;
+  /** When the last answered query began, if that found a primary. */
+  #primaryAt = Number.NEGATIVE_INFINITY;
   readonly #clock: Clock;
   readonly #ask: (signal: AbortSignal) => Promise<Serving | undefined>;
 
@@ -45,8 +49,14 @@ export class ServingCache {
     const { at, value } = this.#last;
     const serving = await value;
     this.#isReadOnly = !serving.primary && serving.silent === undefined;
+    if (serving.silent !== 'slow') this.#primaryAt = serving.primary ? at : Number.NEGATIVE_INFINITY;
     const age = this.#clock.now().mono - at;
     return age > servingMaxAgeMs ? slow(`the service took ${Math.round(age)} ms to answer`) : serving;
+  }
+
+  /** The server has answered as a primary a moment ago, and has been at most slow since. */
+  get wasPrimary(): boolean {
+    return this.#clock.now().mono - this.#primaryAt < busyMs;
   }
 
   /** Adds `staleSeconds`. A server whose replication is interrupted reports no lag, so the last known lag is extrapolated. */

@@ -151,6 +151,7 @@ export const viewOf = (deps: ViewDeps): OwnView => {
       const seen = await serving.get(deps.guard?.view?.kind === 'held');
       return deps.guard === undefined ? seen : deps.guard.serving(seen);
     },
+    wasPrimary: () => serving.wasPrimary && deps.guard?.view?.kind === 'held',
     commitsHang: () => deps.disk?.hang !== undefined,
     admits: () => admission.admits(deps.agent.facts, deps.clock.now().mono),
     belongsTo: () => {

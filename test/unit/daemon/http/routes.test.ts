@@ -38,6 +38,17 @@ describe('status codes for load balancers and watchdogs', () => {
     expect(await callRoute(peerRoutes(viewSample(over)), path)).toEqual({ status, body });
   });
 
+  it.each<[string, Parameters<typeof viewSample>[0], number]>([
+    ['connections=new', {}, 200],
+    ['connections=new', { wasPrimary: () => false }, 503],
+    ['connections=new', { admits: () => false }, 503],
+    ['', {}, 503],
+  ])('/primary?%s of a busy primary %j: %i', async (query, over, status) => {
+    const slow: Serving = { primary: false, replica: false, silent: 'slow', because: '' };
+    const view = viewSample({ serving: async () => slow, wasPrimary: () => true, ...over });
+    expect((await callRoute(peerRoutes(view), '/primary', query)).status).toBe(status);
+  });
+
   /** As its profile judges it. */
   const replica = (lagSeconds: number): Serving =>
     evaluateServing(by.server('i-2', { replication: replicating({ lagSeconds }) }), {

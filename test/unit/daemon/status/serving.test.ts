@@ -86,3 +86,18 @@ it('calls a server slow, not down, when the signal ends its query', async () => 
   const { cache } = setUp(() => Promise.reject(new DOMException('', 'TimeoutError')));
   expect(await cache.get()).toMatchObject({ silent: 'slow', because: 'no answer in time' });
 });
+
+it.each([
+  ['is slow', ['slow'], 4_000, true],
+  ['has been slow for 5 s', ['slow'], 5_000, false],
+  ['was down in between', ['down', 'slow'], 1_000, false],
+  ['was read-only in between', [undefined, 'slow'], 1_000, false],
+] as const)('a primary that %s', async (_, later, stepMs, isBusy) => {
+  const answers = [open, ...later.map((silent) => ({ ...open, primary: false, ...(silent && { silent }) }))];
+  const { cache, advance } = setUp(async () => answers.shift());
+  while (answers.length > 0) {
+    advance(stepMs);
+    await cache.get();
+  }
+  expect(cache.wasPrimary).toBe(isBusy);
+});
