@@ -203,7 +203,9 @@ export const rollback = async (ctx: CommandContext): Promise<Exit> => {
 };
 
 export const get = async (ctx: CommandContext): Promise<Exit> => {
-  const [[, wanted], { store, address }] = [ctx.args, await openDestination(ctx)];
+  const [[, wanted], { store, address, status }] = [ctx.args, await openDestination(ctx)];
+  if (wanted === undefined && status !== undefined && status.state !== 'done')
+    ctx.stderr.write(`warning: ${status.sentence}; this is the newest text\n`);
   for await (const { id, text } of store.history()) {
     if (wanted !== undefined && id !== wanted) continue;
     emit(ctx, { schema: 'hostkeel/config-get/1', ...{ store: address, version: id, text } }, () => text);

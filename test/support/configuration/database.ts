@@ -67,6 +67,7 @@ export const storedConfigurationOf = ({
     const [primary, ...replicas] = await roles();
     const printed = await config(life.cluster, 1, 'apply', fileOf(fatal), '--yes');
     expect(printed).toMatch(/version 2 of the configuration failed on orders-\d; the hosts keep version 1/);
+    expect(await config(life.cluster, 0, 'get')).toContain('warning: version 2 of the configuration failed');
     expect((await roles())[0]).toBe(primary);
     expect([await reloadsOf(primary), ...(await Promise.all(replicas.map(reloadsOf))).sort()]).toEqual([
       0, 0, 2,
