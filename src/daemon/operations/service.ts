@@ -11,7 +11,7 @@ import type { ServiceControl } from '../http/listeners.ts';
 import type { ControlDeps } from './control.ts';
 
 interface Deps extends Pick<ControlDeps, 'clock' | 'board' | 'wakeups' | 'state'> {
-  readonly agent: Pick<RunningAgent, 'assembled' | 'config'>;
+  readonly agent: Pick<RunningAgent, 'assembled' | 'config' | 'status'>;
   readonly service: Pick<ServicePorts, 'units'>;
   readonly cycle: () => Promise<Snapshot>;
 }
@@ -99,7 +99,7 @@ const restart = async (deps: Deps, name: string): Promise<ServiceReport> => {
       want.restartBecause,
       want.restartRemedy ??
         (service.guards
-          ? `agent switchover --yes && agent restart ${name} --host ${deps.agent.assembled?.identity.instance}`
+          ? `agent switchover --yes && agent restart ${name} --host ${deps.agent.status?.instance}`
           : `agent explain ${name}`),
     );
   await deps.state.update((before) => withRestartRequest(before, unit, state.invocation));
