@@ -33,8 +33,14 @@ const identityOnly = (document: ConfigDocument): ConfigDocument => {
 /** The host's files as a configuration without services. Undefined if they name no store. */
 export const loadIdentity = async (path: string): Promise<LoadedConfig | undefined> => {
   const documents = (await documentsAt(path)).map(identityOnly);
-  if (valueAt(mergeDocuments(documents).raw, ['configuration', 'store']) === undefined) return undefined;
-  const unused = parseConfigDocument({ path, text: 'secrets: { provider: file, credentials: /dev/null }' });
+  const { raw } = mergeDocuments(documents);
+  if (valueAt(raw, ['configuration', 'store']) === undefined) return undefined;
+  // The whole configuration has the real values, and is validated with them.
+  const alone = valueAt(raw, ['roles', 'provider']) === 'file' ? 'cluster: { expected: 1 }' : '';
+  const unused = parseConfigDocument({
+    path,
+    text: `secrets: { provider: file, credentials: /dev/null }\n${alone}`,
+  });
   return loadDocuments(path, [], [unused, ...documents], []);
 };
 

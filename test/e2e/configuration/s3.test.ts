@@ -12,7 +12,7 @@ const host = () => fixture.bed.host('shop');
 const store = 's3://config/shop.yaml';
 
 const identity = (): string => `cluster:
-  { name: shop, provider: static, incarnation: first, members: [{ id: shop, address: ${host().address} }] }
+  { name: shop, provider: static, incarnation: first, expected: 1, members: [{ id: shop, address: ${host().address} }] }
 roles: { provider: file, path: /var/lib/hostkeel/roles }
 configuration: { store: "${store}" }
 `;
