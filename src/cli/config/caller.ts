@@ -27,7 +27,9 @@ export const askReport = async <Report>(...question: Parameters<typeof askMember
   throw new OperatorError(
     exit ?? 'failed',
     'nothing was stored',
-    'see the error above; --group reaches a cluster from elsewhere, and --store needs no running agent',
+    ctx.options['group'] !== undefined && exit === 'config'
+      ? 'see the error above'
+      : 'see the error above; --group reaches a cluster from elsewhere, and --store needs no running agent',
   );
 };
 

@@ -130,7 +130,7 @@ const refusedCode = 78;
 const previewScript = `folder=$(mktemp -d) && trap 'rm -r "$folder"' EXIT && cat >"$folder/settings" || exit
 said=$("$0" -D "$folder" --config-file="$folder/settings" -C port 2>&1)
 [ $? = 1 ] || exit 0
-printf '%s\\n' "$said" | sed -E '/ contains errors/d; s/^.*(LOG|FATAL|DETAIL|HINT):  //; s/ in file .*//' >&2
+printf '%s\\n' "$said" | sed -E '/skipping missing| contains errors/d; s/^.*(LOG|FATAL|DETAIL|HINT):  //; s/ in file .*//' >&2
 exit ${refusedCode}`;
 
 /**
