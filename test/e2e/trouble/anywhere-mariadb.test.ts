@@ -2,9 +2,8 @@
 import { expect } from 'vitest';
 import { agentYaml, hurried, withoutOrchestrator } from '../../../lab/cluster/cluster.ts';
 import { sql, untilAnswered } from '../../../lab/cluster/look.ts';
-import { asOperator } from '../../../lab/cluster/operator.ts';
 import { backupTarget, beginJourney, endJourney, form, life, roles } from '../../support/journey/database.ts';
-import { pauseFromAfar } from '../../support/journey/from-afar.ts';
+import { operateFromAfar, pauseFromAfar } from '../../support/journey/from-afar.ts';
 import { operate } from '../../support/journey/steps.ts';
 
 const options = `profile: mysql\n    options:\n      backup: { target: ${backupTarget} }\n`;
@@ -12,11 +11,7 @@ const yaml = hurried(withoutOrchestrator(agentYaml.replace('profile: mysql\n', o
 
 const step = beginJourney({ name: 'anywhere-maria', server: 'mariadb', yaml });
 
-const afar = async (line: string): Promise<string> => {
-  const { code, stdout, stderr } = await asOperator(life.cluster, [...line.split(' '), '--group', 'orders']);
-  expect(code, stderr + stdout).toBe(0);
-  return stdout;
-};
+const afar = (line: string): Promise<string> => operateFromAfar(life.cluster, line);
 
 step('forms', form);
 

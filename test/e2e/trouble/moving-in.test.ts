@@ -34,6 +34,7 @@ import {
 import { untilTopologyIs } from '../../../lab/cluster/standing.ts';
 import { describeText } from '../../../src/model/secret.ts';
 import { acknowledge, reconnect } from '../../../src/services/mysql/dialect/semi-sync.ts';
+import { operateFromAfar } from '../../support/journey/from-afar.ts';
 
 const address = '10.77.0.30';
 const yaml = hurried(
@@ -166,7 +167,9 @@ describe.each<ServerName>(['mariadb', 'mysql'])('moving in from %s', (server) =>
     await cutover(primary, 4, '--source-gone', '--yes');
     await cutover(primary, 0, '--check', '--accept', 'shop.odd one');
     await change('NULL');
-    expect((await cutover(primary, 0, '--check')).comparison?.tables).toBe(3);
+    expect(
+      JSON.parse(await operateFromAfar(cluster, 'cutover --check --format json')).comparison.tables,
+    ).toBe(3);
   }, 400_000);
 
   it('cuts over without a lost row, and the printed statements replicate back', async () => {

@@ -16,3 +16,13 @@ export const pauseFromAfar = async (
   const [, id] = /attach (\w{16})/.exec(await operate(other, `resume --host ${one.name}`)) ?? [];
   expect(await operate(other, `attach ${id} --host ${one.name}`)).toBe('resumed\n');
 };
+
+/** Runs `agent LINE --group orders`, which must succeed. Returns its standard output. */
+export const operateFromAfar = async (
+  place: Parameters<typeof asOperator>[0],
+  line: string,
+): Promise<string> => {
+  const { code, stdout, stderr } = await asOperator(place, [...line.split(' '), '--group', 'orders']);
+  expect(code, stderr + stdout).toBe(0);
+  return stdout;
+};
