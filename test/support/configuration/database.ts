@@ -56,8 +56,8 @@ export const storedConfigurationOf = ({
         '--yes',
       ),
     ).toContain('no_such_key');
-    expect(await config(life.cluster, 78, 'apply', fileOf({ max_conections: 200 }), '--yes')).toMatch(
-      /the server rejects .*max_conections/,
+    expect(await config(life.cluster, 78, 'apply', fileOf({ no_such_setting: 200 }), '--yes')).toMatch(
+      /the server rejects .*no_such_setting/,
     );
     await primary.writeFile('/root/new.yaml', withOptions(options.yaml, service, { settings: setting }));
     expect(await agent(primary, 'config', 'apply', '/root/new.yaml', '--yes')).toMatchObject({ code: 77 });
