@@ -132,7 +132,10 @@ describe.each([
       await expect.poll(status, patiently).toContain(`\t${end}\t`);
       await disk.fill();
       await sql(full, start);
-      await expect.poll(status, patiently).toMatch(/is full|failed executing transaction/);
+      // InnoDB aborts the server if the rollback needs room too.
+      await expect
+        .poll(() => status().catch(() => full.journal(unitOf(full))), patiently)
+        .toMatch(/is full|failed executing transaction|\(Out of disk space\) in rollback/);
       await disk.mend();
       await untilStreamed(cluster.hosts, 'room', 120_000);
       expect(await sql(full, 'SELECT LENGTH(filling) FROM wide.t')).toBe('4000000');

@@ -23,7 +23,7 @@ import {
   windowIn,
 } from '../../support/journey/database.ts';
 import { expectHistory } from '../../support/journey/events.ts';
-import { operateFromAfar, pauseFromAfar } from '../../support/journey/from-afar.ts';
+import { pauseFromAfar } from '../../support/journey/from-afar.ts';
 import { operate } from '../../support/journey/steps.ts';
 import { patiently } from '../../support/postgresql/cluster.ts';
 
@@ -265,7 +265,7 @@ step('a minor upgrade moves the writes to the new version, and keeps the way bac
   const release = async (host: Host) =>
     Number(/^10\.11\.(\d+)/.exec(await sql(host, 'SELECT @@version'))?.[1]);
   const before = await release(old);
-  expect(await operateFromAfar(life.cluster, 'upgrade --yes --no-backup')).toContain('the way back is open');
+  expect(await operate(old, 'upgrade --yes --no-backup')).toContain('the way back is open');
   expect(replicas).toContain(await primaryHostOf(life.hosts));
   for (const host of replicas) expect(await release(host)).toBeGreaterThan(before);
   expect(await release(old)).toBe(before);
