@@ -12,6 +12,7 @@ import {
   life,
   roles,
 } from '../../support/journey/database.ts';
+import { operateFromAfar } from '../../support/journey/from-afar.ts';
 import {
   byAddress,
   invocationOf,
@@ -60,7 +61,9 @@ step(
 
 step('an upgrade is rolled back, although the repository has only the new release', async () => {
   const [[old], before] = [await roles(), await versionsOf(life.hosts, 3)];
-  expect(await operate(old, 'upgrade --yes --no-backup')).toContain('the way back is open: ');
+  expect(await operateFromAfar(life.cluster, 'upgrade --yes --no-backup')).toContain(
+    'the way back is open: ',
+  );
   expect(await old.run(['apt-cache', 'madison', 'mariadb-server'])).not.toContain(before[0]);
   expect(await operate(old, 'upgrade --rollback --yes')).toContain('was rolled back');
   expect(await versionsOf(life.hosts, 3)).toEqual(before);
