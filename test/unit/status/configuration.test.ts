@@ -7,11 +7,11 @@ import type { Host } from '../../../src/status/overview/input.ts';
 
 const [one, two] = [1, 2].map((n) => ({ store: 'ssm:/c', id: String(n), at: n }));
 
-const evaluated = (...all: readonly { rollout?: RolloutStatus; digests?: ByName }[]) => {
-  const hosts = all.map(({ rollout, digests = {} }, n) => ({
+const evaluated = (...all: readonly { rollout?: RolloutStatus; digests?: ByName; unapplied?: object }[]) => {
+  const hosts = all.map(({ rollout, digests = {}, unapplied }, n) => ({
     name: `db${n}`,
     member: { id: `i-${n}`, lifecycle: 'active' },
-    status: { rollout, reasons: { configuration: { digests } } },
+    status: { rollout, reasons: { configuration: { digests, unapplied } } },
   }));
   return evaluateConfiguration({ details: { stages: [], verdicts: [] } }, hosts as unknown as Host[]);
 };
@@ -37,4 +37,11 @@ it('names the host whose files differ, and not one that only has another service
   expect(evaluated({ digests: { 'services.db': 'b' } }, ...others).remarks).toEqual([
     expect.stringContaining('the configuration of db0 differs from that of db1, db2 in services.db:'),
   ]);
+});
+
+it('a version is not in force while a server that has taken it runs with a higher limit', () => {
+  const rollout = { ...waiting, loaded: two, state: 'taken' } as const;
+  const unapplied = { state: 'waiting', because: 'higher than configured: max_connections' };
+  expect(evaluated({ rollout }, { rollout }).rollout?.state).toBe('done');
+  expect(evaluated({ rollout }, { rollout, unapplied }).rollout?.state).toBe('rolling');
 });
