@@ -46,6 +46,8 @@ const clusterProgress = async (
     return { steps: [], waits, isDone: false };
   const primary = members.find(({ state }) => state === 'writable');
   const streaming = members.filter(({ streams }) => streams === true);
+  // The change to lossless commits interrupts the writes once more.
+  const isDurable = durability?.wanted !== 'lossless' || durability.inForce === 'lossless';
   return {
     steps: [
       'all servers are stopped and their data is moved aside; one host restores the backup',
@@ -54,7 +56,10 @@ const clusterProgress = async (
     ],
     waits,
     isDone:
-      primary !== undefined && durability?.commitsWait !== true && streaming.length === members.length - 1,
+      primary !== undefined &&
+      isDurable &&
+      durability?.commitsWait !== true &&
+      streaming.length === members.length - 1,
   };
 };
 

@@ -1,6 +1,6 @@
 /** Helpers for the tests of a PostgreSQL cluster on hosts. */
 
-import { expect } from 'vitest';
+import { expect, vi } from 'vitest';
 import type { Host } from '../../../lab/bed/index.ts';
 import { describeSeen, faultsOf, type Load, type Seen, startLoad } from '../../../lab/client/load.ts';
 import type { Cluster } from '../../../lab/cluster/cluster.ts';
@@ -24,7 +24,8 @@ export const untilWhole = async (hosts: readonly Host[]): Promise<Host> => {
     1_000,
   );
   await untilConverged(hosts);
-  const primary = await primaryHostOf(hosts);
+  // A primary with restored or adopted data restarts once more, to become lossless.
+  const primary = await vi.waitFor(() => primaryHostOf(hosts), patiently);
   await untilAnswered(primary, ['status'], 0, 'would be survived.');
   return primary;
 };
