@@ -1,7 +1,7 @@
 /** The `Sql` adapter for PostgreSQL. On a socket it logs in as the superuser. It returns every value as text. */
 
 import { basename, dirname } from 'node:path';
-import type { Client } from 'pg';
+import type { Client, ClientConfig } from 'pg';
 import { DeadlineExceeded, withDeadline } from '../../lib/deadline.ts';
 import { messageOf } from '../../lib/message.ts';
 import { ProviderError } from '../../model/errors.ts';
@@ -53,35 +53,42 @@ const rowsOf = async (client: Client, statement: Text, tries = 3): Promise<reado
   }
 };
 
-const talk = async (
-  endpoint: SqlEndpoint,
-  statements: readonly Text[],
+/** The connection ends with the work, or when the signal aborts. */
+export const withClient = async <T>(
+  config: ClientConfig,
   signal: AbortSignal,
-): Promise<readonly (readonly Row[])[]> => {
+  work: (client: Client) => Promise<T>,
+): Promise<T> => {
   const { default: pg } = await import('pg');
   signal.throwIfAborted();
-  const client = new pg.Client({
-    ...('socket' in endpoint ? overSocket(endpoint) : overTcp(endpoint)),
-    application_name: 'hostkeel',
-    types: { getTypeParser: () => String },
-  });
+  const client = new pg.Client({ application_name: 'hostkeel', ...config });
   // An error between two statements must fail the next statement, not crash the process.
   client.on('error', () => undefined);
   const destroy = (): void => void client.connection.stream.destroy();
   signal.addEventListener('abort', destroy, { once: true });
   try {
     await client.connect();
-    const answers: (readonly Row[])[] = [];
-    for (const statement of statements) answers.push(await rowsOf(client, statement));
+    const result = await work(client);
     await client.end();
-    return answers;
+    return result;
   } finally {
+    signal.removeEventListener('abort', destroy);
     destroy();
   }
 };
 
+export const configOf = (endpoint: SqlEndpoint): ClientConfig =>
+  'socket' in endpoint ? overSocket(endpoint) : overTcp(endpoint);
+
+const talk = (endpoint: SqlEndpoint, statements: readonly Text[], signal: AbortSignal) =>
+  withClient({ ...configOf(endpoint), types: { getTypeParser: () => String } }, signal, async (client) => {
+    const answers: (readonly Row[])[] = [];
+    for (const statement of statements) answers.push(await rowsOf(client, statement));
+    return answers;
+  });
+
 /** By SQLSTATE. An error without one is the socket's. */
-const faultOf = (error: unknown): ProviderError['fault'] => {
+export const faultOf = (error: unknown): ProviderError['fault'] => {
   if (error instanceof DeadlineExceeded) return 'timeout';
   const { code = '', severity } = error as ServerError;
   // The socket's backlog is full: the server runs, and does not keep up.

@@ -1,17 +1,12 @@
 /** The jobs of `agent cutover`: what each requires, and what it reports. */
-import { join } from 'node:path';
-import type { BackupOptions } from '../../backup/backups.ts';
-import { replaceFile } from '../../host/files/atomic.ts';
-import { readFile, rm } from '../../host/files/guarded.ts';
 import { withSession } from '../../host/sql/mysql2.ts';
-import { parseJson } from '../../lib/json.ts';
-import { OperatorError, WrongHost } from '../../model/errors.ts';
-import type { Overview } from '../../model/overview.ts';
+import { OperatorError } from '../../model/errors.ts';
 import { reloadAgent } from '../../model/remedies.ts';
-import type { Objection } from '../../model/switchover.ts';
 import { runsEvents } from '../../services/mysql/contents/scheduler.ts';
 import type { ServerState } from '../../services/mysql/observed.ts';
-import { bareName, sortDifferences } from '../accept.ts';
+import { sortDifferences } from '../accept.ts';
+import { comparisonObjections, forgetComparison, saveComparison, savedComparison } from '../comparison.ts';
+import { type CutoverOptions, requirePrimary } from '../options.ts';
 import type { Comparison, CutoverReport } from '../report.ts';
 import { privilegedWriters, readAccounts } from './accounts.ts';
 import { compare, compareVariables, type Pair } from './compare.ts';
@@ -21,25 +16,11 @@ import { openSides, reachSource, type Sides } from './open.ts';
 import { variablesOn } from './variables.ts';
 import { wayBackTo } from './way-back.ts';
 
-export interface CutoverOptions extends BackupOptions {
-  readonly action: CutoverReport['action'];
-  readonly goes: boolean;
-  readonly isGone: boolean;
-  readonly skipsCheck: boolean;
-  /** The names of differences, besides those of `source.accept`. */
-  readonly accepts: readonly string[];
-  readonly waitMs: number;
-  readonly overview: Overview;
-  readonly doing: (line: string) => void;
-}
-
 type Job = (
   options: CutoverOptions,
   sides: Sides,
   own: ServerState,
 ) => Promise<Omit<CutoverReport, 'schema' | 'action'>>;
-
-const comparisonFile = ({ paths }: BackupOptions): string => join(paths.state, 'comparison.json');
 
 const pairOf = (sides: Sides, source: Pair['source']): Pair => ({
   dialect: sides.dialect,
@@ -64,37 +45,16 @@ const check: Job = async (options, sides, own) => {
     throw new OperatorError('refused', 'this cluster is writable', 'run it on the primary of the standby');
   const { endpoint } = await reachSource(sides, own.standby.link?.host);
   const found = await compare(pairOf(sides, endpoint), options.doing);
-  await replaceFile(comparisonFile(options), JSON.stringify(found), { mode: 0o600, uid: 0, gid: 0 });
+  await saveComparison(options, found);
   return { result: 'done', comparison: judged(found, options, sides, own) };
 };
 
 /** Variables are compared anew, so a setting that was added needs no second reading of all tables. */
 const lastComparison = async (options: CutoverOptions, sides: Sides, source: Pair['source'] | undefined) => {
-  const saved = parseJson(await readFile(comparisonFile(options), 'utf8').catch(() => '')) as
-    | Comparison
-    | undefined;
+  const saved = await savedComparison(options);
   if (saved === undefined || source === undefined || options.skipsCheck) return saved;
   const others = saved.differences.filter(({ kind }) => kind !== 'variable');
   return { ...saved, differences: [...(await compareVariables(pairOf(sides, source))), ...others] };
-};
-
-const comparisonObjections = (comparison: Comparison | undefined): readonly Objection[] => {
-  if (comparison === undefined)
-    return [
-      {
-        because: 'the tables were not compared on this host',
-        remedy: 'run agent cutover --check; or accept that with --skip-check',
-      },
-    ];
-  const flags = comparison.differences.map(({ name }) => `--accept '${bareName(name)}'`).join(' ');
-  return flags === ''
-    ? []
-    : [
-        {
-          because: 'the last comparison found differences',
-          remedy: `remove them, and run agent cutover --check; or add ${flags}`,
-        },
-      ];
 };
 
 /** What a cutover needs to know of a source that is no hostkeel cluster. */
@@ -166,15 +126,9 @@ export const runCutover = async (options: CutoverOptions): Promise<CutoverReport
   const { action, overview, isGone } = options;
   const sides = await openSides(options);
   const own = await sides.server();
-  const primary = overview.members.find((member) => member.primary);
-  if (own.readOnly || !primary?.self)
-    throw new WrongHost(
-      'primary',
-      'this host is not the active primary',
-      primary && !primary.self ? `run it on ${primary.name}` : 'agent status',
-    );
+  requirePrimary(overview, !own.readOnly);
   const job = { check, demote: toStandby, cutover: isGone ? fromLostSource : fromLiveSource }[action];
   const report = await job(options, sides, own);
-  if (action !== 'check' && report.result === 'done') await rm(comparisonFile(options), { force: true });
+  if (action !== 'check' && report.result === 'done') await forgetComparison(options);
   return { schema: 'hostkeel/cutover/1', action, ...report };
 };

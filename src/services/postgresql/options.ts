@@ -15,6 +15,7 @@ import { tlsOption, tlsSettingsOf } from '../common/tls-option.ts';
 import { tuningOption } from '../common/tuning.ts';
 import { backupSchema } from './backup/options.ts';
 import { declaredOptions } from './declared/options.ts';
+import { sourceSchema } from './source/options.ts';
 
 const path = z.string().regex(/^[^\0\n\r]+$/, 'a path');
 
@@ -96,6 +97,9 @@ export const optionsSchema = z.strictObject({
     .describe(
       "with replication: members need a certificate to log in to each other, and check the address in each other's; absent: true for data that release 0.4.0 or a later one created",
     ),
+  source: sourceSchema
+    .optional()
+    .describe('with replication: a new cluster copies and follows this server until agent cutover'),
   disk_failover: diskFailoverOption,
   tuning: tuningOption,
   max_backlog: maxBacklogOption,
@@ -111,8 +115,7 @@ export const inapplicable: ReadonlyMap<string, string> = new Map([
   ['write_probe', 'set the option disk_failover'],
   ['rebuild', 'a replica takes a new copy by itself wherever that loses nothing'],
   ['copy', 'copies come from the repository, or by pg_basebackup'],
-  ['source', 'it cannot follow a server outside the cluster, so load a dump'],
-  ['adopt', "the profile's own single server needs only replication: true; load a dump of any other"],
+  ['adopt', "the profile's own single server needs only replication: true; for any other, set source"],
   ['restart_replicas', 'replicas restart one at a time, in maintenance_window if that is set'],
   ['accounts_require', 'set the option tls'],
   ['datadir', 'set the option directory'],
@@ -193,6 +196,7 @@ const clusterOptionsIn = ({
   actions,
   databases,
   users,
+  source,
 }: PostgresqlOptions): readonly string[] =>
   Object.entries({
     durability,
@@ -206,6 +210,7 @@ const clusterOptionsIn = ({
     actions: actions.length,
     databases,
     users,
+    source,
   }).flatMap(([key, value]) => (value ? [key] : []));
 
 export const validate = (input: Input): readonly string[] => {
