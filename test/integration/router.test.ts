@@ -94,3 +94,25 @@ it('tells a PostgreSQL client why it gets no server', async () => {
     expect(connect(true)).rejects.toThrow('does not support SSL'),
   ]);
 });
+
+it('follows a cutover to the standby and back, and reads only from the cluster that is open', async () => {
+  const { one, two, router } = await pair({ standby: { group: 'orders-17' } });
+  const [three, four] = [await startMember(3, 'none'), await startMember(4, 'replica')];
+  for (const { state } of [three, four]) state.group = 'orders-17';
+  router.list([three, four], 'members.standby');
+  for (const [from, to, replica] of [
+    [one, three, four],
+    [three, one, two],
+  ] as const) {
+    const old = router.writer();
+    expect(await old.server).toBe(from.address);
+    from.state.role = 'none';
+    await router.until({ primary: '' });
+    const held = router.writer();
+    await router.untilHeld(to === three ? 1 : 2);
+    to.state.role = 'primary';
+    expect([await held.server, await old.ended]).toEqual([to.address, 'closed']);
+    await expect.poll(() => router.reader().server, { timeout: 20_000 }).toBe(replica.address);
+    await router.until({ replicas: 1 });
+  }
+});

@@ -9,14 +9,17 @@ const ready = (view: OwnView): Answer =>
     ? { status: 200, body: 'ready\n' }
     : { status: 503, body: 'not ready\n' };
 
-/** Wraps a route so that it answers 503 if the query names a different cluster or group. */
+/** Wraps a route so that it answers 503 if the query names a different cluster or group. `standby` is a second group. */
 const forOwnCluster =
   (view: OwnView, route: (view: OwnView, query: URLSearchParams) => Promise<Answer>) =>
   ({ query }: RouteRequest): Answer | Promise<Answer> => {
     const other = (['cluster', 'group'] as const).find(
       (key) => query.has(key) && query.get(key) !== view.belongsTo?.()[key],
     );
-    return other === undefined ? route(view, query) : { status: 503, body: `not of that ${other}\n` };
+    const isStandby = query.get('standby') === view.belongsTo?.().group;
+    return other === undefined || isStandby
+      ? route(view, query)
+      : { status: 503, body: `not of that ${other}\n` };
   };
 
 /** A router holds new connections at its first 503, so a busy primary keeps its 200 there. Under its lease no other can be one. */

@@ -46,7 +46,7 @@ export const groupsOf = ({
       // While EC2 does not answer for a zone, its members keep their addresses.
       return lastKnown(mergeReading(cache.lastGood, known(list, clock.now()), maxAgeMs))?.value ?? list;
     };
-    return (ctx: CallContext) => cache.get(maxAgeMs, read, ctx);
+    return (ctx: CallContext) => cache.getUnlessHung(maxAgeMs, read, ctx, maxAgeMs);
   };
   const readers = new Map<string, ReturnType<typeof readerOf>>();
   return (name, ctx) => {

@@ -23,10 +23,16 @@ export const filesOf = (input: Input): readonly [unit: FileWant, ...settings: Fi
 };
 
 /** While the members cannot be read, their file stays as it is. */
-const membersFile = (input: Input, { addresses, routing }: Observed): readonly Want[] => {
-  if (addresses.kind === 'unknown') return [];
+const membersFile = (input: Input, observed: Observed, list: 'members' | 'standby'): readonly Want[] => {
+  const [cluster, addresses, others] =
+    list === 'members'
+      ? [input.options, observed.addresses, observed.standby]
+      : [input.options.standby, observed.standby, observed.addresses];
+  if (addresses?.kind !== 'known') return [];
   // A primary that is detached from its group goes on taking the writes.
-  const primary = input.options.members === undefined && lastKnown(routing)?.value.lastPrimary;
+  const last = lastKnown(observed.routing)?.value.lastPrimary ?? '';
+  const isElsewhere = others?.kind === 'known' && others.value.includes(last);
+  const primary = cluster?.members === undefined && !isElsewhere && last;
   const all = [...new Set([...addresses.value, ...(primary ? [primary] : [])])].toSorted();
   if (all.length > maxMembers)
     return [
@@ -36,17 +42,17 @@ const membersFile = (input: Input, { addresses, routing }: Observed): readonly W
       ),
     ];
   const text = all.map((address) => `${address}\n`).join('');
-  return [{ ...textFile(placesOf(input).members, text, 'HAProxy reads it every second'), lasting: true }];
+  return [{ ...textFile(placesOf(input)[list], text, 'HAProxy reads it every second'), lasting: true }];
 };
 
-const waits = (input: Input, { addresses, routing }: Observed): readonly Want[] => {
+const waits = (input: Input, { addresses, standby, routing }: Observed): readonly Want[] => {
   const until = (because: string) => [
     waitFor('local', 'the router answers', [placesOf(input).unitName], because),
   ];
   if (routing.kind === 'unknown') return until(routing.because);
   if (routing.value.settings !== settingsDigest(input))
     return until('HAProxy still runs with its previous settings; another program may have one of its ports');
-  return addresses.kind === 'unknown' && routing.value.lastPrimary === ''
+  return addresses.kind === 'unknown' && standby?.kind !== 'known' && routing.value.lastPrimary === ''
     ? [waitFor('barrier', 'the members are read', [input.options.group ?? 'the cluster'], addresses.because)]
     : [];
 };
@@ -70,7 +76,8 @@ export const desired = (input: Input, _facts: Facts, observed: Observed): readon
           group: 'root',
           because: 'its settings',
         },
-        ...membersFile(input, observed),
+        ...membersFile(input, observed, 'members'),
+        ...membersFile(input, observed, 'standby'),
         ...(observed.obstacle ? [refuse(observed.obstacle.because, observed.obstacle.remedy)] : []),
         ...files,
         {

@@ -14,6 +14,7 @@ export const placesOf = ({ service, config }: Input) => {
     config: `${folder}/haproxy.cfg`,
     script: `${folder}/router.lua`,
     members: `${folder}/members`,
+    standby: `${folder}/members.standby`,
     runtime: `/run/hostkeel-${service}`,
   };
 };
@@ -75,7 +76,7 @@ const proxiesOf = (input: Input, { runtime }: Places): string => {
   option httpchk
   http-check send meth GET uri /${role}?${new URLSearchParams({ ...query, ...names })}
   http-check expect status 200
-  server-template member ${maxMembers} 192.0.2.1:${serverPort} disabled weight ${weight} tcp-ut 30s check port ${agentPort} inter ${checkMs} rise 1 fall 1
+  server-template member ${maxMembers * (options.standby ? 2 : 1)} 192.0.2.1:${serverPort} disabled weight ${weight} tcp-ut 30s check port ${agentPort} inter ${checkMs} rise 1 fall 1
   server hold unix@${runtime}/${name}.sock backup
 
 frontend hold_${name}
@@ -98,7 +99,8 @@ frontend hold_${name}
   return [defaults, ...routes, health].join('\n');
 };
 
-export const scriptText = (input: Input): string => scriptFor(upstreamOf(input).protocol);
+export const scriptText = (input: Input): string =>
+  scriptFor(upstreamOf(input).protocol, input.options.standby !== undefined);
 
 /** HAProxy repeats it at /ready, which proves that a reload has worked. */
 export const settingsDigest = (input: Input, places = placesOf(input)): string =>

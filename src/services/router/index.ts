@@ -23,8 +23,8 @@ export const routerProfile: Profile<RouterOptions, Observed> = {
     timed(input.service, async () => verdictsOf(input, seen ?? (await observe(input, base, ports, ctx)))),
   listens: ({ options }) => [options.primary_port, options.replica_port, options.health_port],
   leaves: (input) => {
-    const { unitName, members, folder } = placesOf(input);
-    return { units: [unitName], files: [members], folders: [folder] };
+    const { unitName, members, standby, folder } = placesOf(input);
+    return { units: [unitName], files: [members, standby], folders: [folder] };
   },
-  needs: { group: ({ options }) => options.group },
+  needs: { group: ({ options }) => options.group ?? options.standby?.group },
 };

@@ -22,6 +22,8 @@ export type Routing = z.output<typeof routingSchema>;
 
 export interface Observed {
   readonly addresses: Reading<readonly string[]>;
+  /** The addresses of the option `standby`. */
+  readonly standby?: Reading<readonly string[]> | undefined;
   readonly routing: Reading<Routing>;
   readonly obstacle?: Obstacle | undefined;
 }
@@ -32,7 +34,7 @@ const addressesIn = ({ members }: Pick<MemberList, 'members'>): readonly string[
   );
 
 const readAddresses = async (
-  { options }: Input,
+  options: Pick<Input['options'], 'group' | 'members'>,
   base: BaseFacts,
   { groups }: ServicePorts,
   ctx: CallContext,
@@ -63,9 +65,12 @@ export const observe = async (
   ctx: CallContext,
 ): Promise<Observed> => {
   const obstacle = await bindObstacle(input.options, ports.files);
-  const [addresses, routing] = await Promise.all([
-    readAddresses(input, base, ports, ctx),
+  const second = input.options.standby;
+  const [addresses, standby, routing] = await Promise.all([
+    readAddresses(input.options, base, ports, ctx),
+    // A failover on this host does not wait for AWS.
+    second && ((base.earlier as Observed | undefined)?.standby ?? readAddresses(second, base, ports, ctx)),
     obstacle ? unknown<Routing>(obstacle.because) : attempt(base.at, () => askRouter(input, ports, ctx)),
   ]);
-  return { addresses, routing, obstacle };
+  return { addresses, standby, routing, obstacle };
 };

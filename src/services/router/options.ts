@@ -11,15 +11,18 @@ export const maxMembers = 32;
 const port = (preset: number) =>
   z.int().min(1_024, 'HAProxy runs without privileges: take a port from 1024 on').max(65_535).default(preset);
 const remotePort = z.int().min(1).max(65_535).optional();
+const addresses = z.array(ipv4()).min(1).max(maxMembers).optional();
 
 export const optionsSchema = z.strictObject({
   group: text("the cluster's Auto Scaling group, on a host outside it").optional(),
-  members: z
-    .array(ipv4())
-    .min(1)
-    .max(maxMembers)
+  members: addresses.describe("the cluster's addresses, instead of group"),
+  standby: z
+    .strictObject({
+      group: text('its Auto Scaling group').optional(),
+      members: addresses.describe('its addresses, instead of group'),
+    })
     .optional()
-    .describe("the cluster's addresses, instead of group"),
+    .describe('a second cluster with the same ports: the router follows a cutover to it, and back'),
   bind: ipv4().optional().describe("127.0.0.1 with group or members, 0.0.0.0 on the cluster's own hosts"),
   primary_port: port(6446).describe('the port that leads to the primary'),
   replica_port: port(6447).describe('the port that leads to the replicas'),
@@ -51,12 +54,21 @@ export interface Upstream {
   readonly serverPort: number;
   readonly agentPort: number;
   /** Query parameters by which an agent knows that it is meant. A lost member's address may go to another cluster. */
-  readonly names: { readonly cluster?: string; readonly group?: string };
+  readonly names: { readonly cluster?: string; readonly group?: string; readonly standby?: string };
 }
+
+const namesOf = ({ options, config }: Input): Upstream['names'] => {
+  const { group, members, standby } = options;
+  if ((members ?? standby?.members) !== undefined) return {};
+  return {
+    ...(group === undefined ? { cluster: config.cluster.name } : { group }),
+    ...(standby?.group !== undefined && { standby: standby.group }),
+  };
+};
 
 export const upstreamOf = (input: Input): Upstream => {
   const { options, config } = input;
-  const { server_port, agent_port, group } = options;
+  const { server_port, agent_port } = options;
   const own = isOutside(options) ? undefined : replicatedIn(config.services);
   const protocol = options.protocol ?? own?.protocol ?? 'mysql';
   const server = { protocol, serverPort: server_port ?? own?.port ?? defaultPorts[protocol] };
@@ -64,13 +76,23 @@ export const upstreamOf = (input: Input): Upstream => {
     return {
       ...server,
       agentPort: agent_port ?? 8701,
-      names: group === undefined ? {} : { group },
+      names: namesOf(input),
     };
   return {
     ...server,
     agentPort: agent_port ?? parseEndpoint(config.api.peerListen, ['auto'])?.port ?? 8701,
-    names: { cluster: config.cluster.name },
+    names: namesOf(input),
   };
+};
+
+const standbyProblem = ({ group, members, standby }: RouterOptions): string | false => {
+  if (standby === undefined) return false;
+  if ((standby.group === undefined) === (standby.members === undefined))
+    return 'standby: name the second cluster by either group or members';
+  if ((group && standby.members) || (members && standby.group))
+    return 'standby: name both clusters by group, or both by members';
+  const shared = standby.members?.find((one) => members?.includes(one)) ?? (standby.group === group && group);
+  return typeof shared === 'string' && `standby: ${shared} is the first cluster's; name the other cluster`;
 };
 
 export const problemsOf = (input: Input): readonly string[] => {
@@ -86,6 +108,7 @@ export const problemsOf = (input: Input): readonly string[] => {
     isOwn &&
       replicatedIn(config.services) === undefined &&
       'this file has no service with profile mysql, or postgresql with replication: name the cluster by the option group (its Auto Scaling group) or members (its addresses)',
+    standbyProblem(options),
     hold > 3_600_000 && 'hold: at most 1h',
     ...portProblems({ primary_port, replica_port, health_port, ...server }),
   ].filter((problem) => problem !== false);

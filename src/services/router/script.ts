@@ -33,8 +33,33 @@ const refusals = {
   },
 } as const;
 
+const oneList = `  local file, listed = io.open(membersPath), {}
+  if not file then return end
+  for line in file:lines() do
+    if line:match("^[%d.]+$") then listed[line] = true end
+  end
+  file:close()`;
+
+const twoLists = `  local listed = {} -- an address -> a bit for each cluster that lists it
+  for bit, path in ipairs({ membersPath, membersPath .. ".standby" }) do
+    local file = io.open(path)
+    if file then
+      for line in file:lines() do
+        if line:match("^[%d.]+$") then listed[line] = (listed[line] or 0) | bit end
+      end
+      file:close()
+    end
+  end
+  -- Reads stay in the primary's cluster: the other's replicas do not know how far it is behind.
+  local open = listed[lastPrimary] or 3
+  for address, clusters in pairs(listed) do
+    if not slots[address] then add(address) end
+    server("replicas", address):set_weight(clusters & open ~= 0 and "1" or "0")
+  end`;
+
 export const scriptFor = (
   protocol: WireProtocol,
+  hasStandby: boolean,
 ): string => String.raw`-- Written by hostkeel; changes are undone.
 local membersPath, holdSeconds = os.getenv("ROUTER_MEMBERS"), tonumber(os.getenv("ROUTER_HOLD"))
 local tickMs = 50
@@ -76,12 +101,7 @@ local function remove(address)
 end
 
 local function readMembers()
-  local file, listed = io.open(membersPath), {}
-  if not file then return end
-  for line in file:lines() do
-    if line:match("^[%d.]+$") then listed[line] = true end
-  end
-  file:close()
+${hasStandby ? twoLists : oneList}
   for address in pairs(slots) do
     if not listed[address] then remove(address) end
   end

@@ -21,7 +21,13 @@ const sayPrimary = defineCheck(
 const primaryVerdict = (input: Input, { primary, claims, replicas }: Routing): CheckVerdict => {
   const { agentPort, serverPort } = upstreamOf(input);
   if (claims > 1)
-    return sayPrimary('fail', `${claims} primaries`, 'members has hosts of several clusters: list only one');
+    return sayPrimary(
+      'fail',
+      `${claims} primaries`,
+      input.options.standby
+        ? 'both clusters take writes: remove the option standby, or name a cluster that follows the first'
+        : 'members has hosts of several clusters: list only one',
+    );
   if (primary === '')
     return sayPrimary(
       'fail',
@@ -31,10 +37,32 @@ const primaryVerdict = (input: Input, { primary, claims, replicas }: Routing): C
   return sayPrimary('pass', primary, `its agent says so; replicas that serve: ${replicas}`);
 };
 
-export const verdictsOf = (
-  input: Input,
-  { addresses, routing, obstacle }: Observed,
-): readonly CheckVerdict[] => {
+const membersVerdict = (
+  { options }: Input,
+  { addresses, standby }: Observed,
+  primary: string,
+): CheckVerdict => {
+  // After a cutover the first cluster may be deleted.
+  const isCutOver = standby?.kind === 'known' && standby.value.includes(primary);
+  if (addresses.kind === 'unknown' && !isCutOver)
+    return sayMembers('degraded', 'the last list is in use', addresses.because);
+  if (standby?.kind === 'unknown')
+    return sayMembers(
+      'degraded',
+      "the standby's are unknown",
+      `${standby.because}; if that cluster is gone, remove the option standby`,
+    );
+  return sayMembers(
+    'pass',
+    [addresses, standby].flatMap((list) => (list?.kind === 'known' ? list.value : [])).join(', '),
+    (options.standby ?? options).group === undefined
+      ? 'the option members lists them'
+      : 'the group lists them',
+  );
+};
+
+export const verdictsOf = (input: Input, observed: Observed): readonly CheckVerdict[] => {
+  const { standby, routing, obstacle } = observed;
   if (obstacle !== undefined) return [sayRouter('fail', obstacle.because, obstacle.remedy)];
   if (routing.kind === 'unknown')
     return [
@@ -47,16 +75,10 @@ export const verdictsOf = (
   const router = sayRouter('pass', 'answers', `on port ${input.options.health_port}`);
   // On the cluster's hosts the database's checks cover the rest. A host that is unhealthy for a lost primary could not
   // succeed it.
-  if (!isOutside(input.options)) return [router];
+  if (!isOutside(input.options)) return [router, ...(standby ? [membersVerdict(input, observed, '')] : [])];
   return [
     router,
-    addresses.kind === 'known'
-      ? sayMembers(
-          'pass',
-          addresses.value.join(', '),
-          input.options.group === undefined ? 'the option members lists them' : 'the group lists them',
-        )
-      : sayMembers('degraded', 'the last list is in use', addresses.because),
+    membersVerdict(input, observed, routing.value.lastPrimary),
     primaryVerdict(input, routing.value),
   ];
 };

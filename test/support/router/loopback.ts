@@ -66,9 +66,9 @@ export const startRouter = async (members: readonly Member[], more: object = {})
   const input = { service: 'router', options, config: {} as AgentConfig };
   const at = (name: string): string => join(runtime, name);
   const places = { ...placesOf(input), runtime, script: at('lua'), members: at('members') };
-  const list = (listed: readonly Pick<Member, 'address'>[]): void => {
+  const list = (listed: readonly Pick<Member, 'address'>[], file = 'members'): void => {
     writeFileSync(at('draft'), listed.map(({ address }) => `${address}\n`).join(''));
-    renameSync(at('draft'), places.members);
+    renameSync(at('draft'), at(file));
   };
   list(members);
   writeFileSync(places.script, scriptText(input));
@@ -92,11 +92,12 @@ export const startRouter = async (members: readonly Member[], more: object = {})
   await until({});
   return {
     ...{ host, list, until },
-    untilHeld: () =>
+    /** `count` includes those that were held earlier, and are still open. */
+    untilHeld: (count = 1) =>
       vi.waitFor(
         async () =>
           expect(await (await get('/metrics')).text()).toContain(
-            'haproxy_frontend_current_sessions{proxy="hold_primary"} 1',
+            `haproxy_frontend_current_sessions{proxy="hold_primary"} ${count}`,
           ),
         20_000,
       ),

@@ -29,6 +29,9 @@ it.for([
   ['group: orders, members: [10.0.0.1]', 'remove one of them'],
   ['members: [db.example]', 'an IPv4 address'],
   ['group: orders, replica_port: 6446', 'both are 6446'],
+  ['group: orders, standby: {}', 'either group or members'],
+  ['group: orders, standby: { group: orders }', 'name the other cluster'],
+  ['group: orders, standby: { members: [10.0.0.1] }', 'both clusters by group'],
 ] as const)('refuses the options { %s }', async ([options, message]) => {
   const { code, stdout, stderr } = await hostWith(options).agent(['config', 'validate']);
   expect([code, stdout + stderr]).toEqual([78, expect.stringContaining(message)]);
@@ -77,6 +80,20 @@ it('keeps a primary that has left its group, and all members while AWS does not 
   const blind = { ...observed(), addresses: unknown<readonly string[]>('throttled') };
   expect(membersIn(blind)).toEqual([]);
   expect(verdictsOf(outside, blind).map(({ outcome }) => outcome)).toEqual(['pass', 'degraded', 'pass']);
+});
+
+it("follows the standby's members, and is healthy, once the first group is deleted", () => {
+  const input = inputOf({ group: 'orders', standby: { group: 'orders-17' } });
+  const seen: Observed = {
+    ...observed({ settings: settingsDigest(input) }),
+    addresses: unknown('there is no Auto Scaling group orders'),
+    standby: known(['10.0.0.1', '10.0.0.3'], at),
+  };
+  const wants = desired(input, {} as Facts, seen).flatMap((stage) => stage.wants);
+  expect(wants.filter((want) => want.kind === 'file' && want.path.includes('/members'))).toMatchObject([
+    { path: expect.stringMatching(/standby$/), content: [expect.stringContaining('10.0.0.3')] },
+  ]);
+  expect(verdictsOf(input, seen).map(({ outcome }) => outcome)).toEqual(['pass', 'pass', 'pass']);
 });
 
 it('is not ready while HAProxy has kept its previous settings', () => {
