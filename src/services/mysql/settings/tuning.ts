@@ -1,4 +1,4 @@
-/** The settings of the option `tuning`. docs/tuning.md has the reason for each. Pure. */
+/** The settings of the option `tuning`. docs/internals/tuning.md has the reason for each. Pure. */
 import { bufferPoolBytes } from '../../../model/buffer-pool.ts';
 import { mib } from '../../common/options.ts';
 import { between, nominal } from '../../common/tuning.ts';
