@@ -68,6 +68,8 @@ export interface Serving {
   readonly lagSeconds?: number;
   /** It is the delayed replica, which gets no clients whatever its lag. */
   readonly delayed?: true;
+  /** The cluster is closed to applications until a cutover, so this server gets no clients whatever its role. */
+  readonly closed?: true;
   /** Whether the receiver is connected. Set only if replication is configured and not fully running. */
   readonly receives?: boolean;
   /** Replication has stopped: `broken` on an error that only a rebuild fixes, otherwise `stopped`. */

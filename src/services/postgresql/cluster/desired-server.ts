@@ -28,7 +28,7 @@ import type { MemberDisk, MemberFile } from './observed.ts';
 import { memberPlacesOf } from './places.ts';
 import { memberProgram, startFiles } from './program.ts';
 import { rebuildWants } from './rebuild.ts';
-import { activeEpoch, incarnationOf, isHolder, memberOf, reportBy, serverOf } from './reports.ts';
+import { activeEpoch, incarnationOf, isClosed, isHolder, memberOf, reportBy, serverOf } from './reports.ts';
 import type { Pass } from './steps.ts';
 import { memberStep, removeStep, untilServer } from './steps.ts';
 import { memberCertificateWants, withVerification } from './verification.ts';
@@ -157,6 +157,7 @@ const creatingWants = (pass: Pass, create: readonly Want[]): readonly Want[] => 
 /** The primary sets up the login, once its commits are acknowledged. */
 const loginGate = ({ input, facts, observed }: Pass): readonly Want[] | undefined => {
   const [server, { login }] = [serverOf(observed), observed];
+  if (isClosed(input, server)) return [];
   if (server?.readOnly === false && (server.standbyNames === '' || server.acknowledgers > 0))
     return undefined;
   if (login?.kind === 'ok' || (login === undefined && activeEpoch(facts) !== undefined)) return [];

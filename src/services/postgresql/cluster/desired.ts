@@ -9,7 +9,7 @@ import type { DesiredStage } from '../../../model/want.ts';
 import { missingKeys, peerKeyUse } from '../../common/desired-secret.ts';
 import { ownStage } from '../../common/desired-stage.ts';
 import { coordinatorStages } from '../../common/replication/coordinator.ts';
-import type { ReplicationDriver } from '../../common/replication/driver.ts';
+import type { ReplicationDriver, ServerView } from '../../common/replication/driver.ts';
 import { effectStages } from '../../common/replication/effects.ts';
 import type { Primary } from '../../common/replication/in-sync.ts';
 import { inSyncStages, inSyncWants, mutedVoters } from '../../common/replication/in-sync.ts';
@@ -43,7 +43,16 @@ import { slotStage } from './desired-slots.ts';
 import type { Present } from './present.ts';
 import { hasReclaimed, lastHeld, presentOf } from './present.ts';
 import { forgetStages } from './rebuild.ts';
-import { incarnationOf, isHolder, isPromoting, memberDiskOf, memberOf, viewOf } from './reports.ts';
+import {
+  incarnationOf,
+  isClosed,
+  isHolder,
+  isPromoting,
+  memberDiskOf,
+  memberOf,
+  serverOf,
+  viewOf,
+} from './reports.ts';
 import { quorumNames } from './role-settings.ts';
 import type { Pass } from './steps.ts';
 import { fenceStep, untilServer } from './steps.ts';
@@ -126,6 +135,11 @@ export const roleWants = (pass: Pass, present: Present | string) => {
   };
 };
 
+const asStandby = (view: ServerView): ServerView => ({
+  ...view,
+  state: view.state && { ...view.state, standby: {} },
+});
+
 export const memberStages = (input: Input, facts: Facts, observed: Observed): readonly DesiredStage[] => {
   const [present, view] = [presentOf(input, facts, observed), viewOf(observed)];
   const [own = ownStage(input, [], []), ...side] = serverStages(input, facts, observed);
@@ -152,7 +166,7 @@ export const memberStages = (input: Input, facts: Facts, observed: Observed): re
       ? []
       : [slotStage(present), ...checkpointStages(present), ...drillStages(present)]),
     ...coordinatorStages(input, facts),
-    ...effectStages(input, facts, view),
+    ...effectStages(input, facts, isClosed(input, serverOf(observed)) ? asStandby(view) : view),
     ...returnedStages(input.service, facts),
     ...forgetStages(input, facts),
   ];

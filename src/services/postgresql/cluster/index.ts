@@ -32,7 +32,7 @@ import { divergence, positions } from './position.ts';
 import { presentOf, publishMember } from './present.ts';
 import { startFiles } from './program.ts';
 import { assessRebuild } from './rebuild.ts';
-import { memberOf, serverOf, viewOf } from './reports.ts';
+import { isClosed, memberOf, serverOf, viewOf } from './reports.ts';
 import { isWritable, readBasicState } from './server-state.ts';
 import { fencingOf } from './steps.ts';
 import { memberProblems } from './validate.ts';
@@ -48,10 +48,11 @@ const primary: PrimaryOperations<PostgresqlOptions, Observed> = {
       ports.files.read(memberPlacesOf(input).member),
     ]);
     const member = parseMemberFile(text);
-    return servingOf(
+    const serving = servingOf(
       server,
       roleOf(input, base, member.kind === 'ok' ? member.value.server : undefined).role,
     );
+    return isClosed(input, server) ? { ...serving, closed: true } : serving;
   },
   isWritable,
   serverDisk,

@@ -24,7 +24,7 @@ import { parseMemberFile } from './observed.ts';
 import { memberPlacesOf } from './places.ts';
 import { parseLsn } from './position.ts';
 import { needsAnswer } from './rejoin.ts';
-import { holderReport } from './reports.ts';
+import { holderReport, isClosed } from './reports.ts';
 import { returnedOf } from './returned.ts';
 import { readServerState } from './server-state.ts';
 import { certificateSource } from './verification.ts';
@@ -149,4 +149,5 @@ export const observeMember = async (
 /** The application's login is tried only while no change of primary could have to wait for it. */
 const isCalm = (input: Input, base: BaseFacts, server: Reading<ServerState>): boolean =>
   server.kind === 'known' &&
+  !isClosed(input, server.value) &&
   (!server.value.readOnly || (server.value.streams && holderReport(input, base)?.readOnly === false));

@@ -51,6 +51,10 @@ export interface BasicState {
   readonly isReplayPaused: boolean;
   /** Only reserved connections are free. */
   readonly isFull: boolean;
+  /** Applications are shut out: it is a logical standby, or was a source until a cutover. */
+  readonly isClosed?: true;
+  /** It has no role but PostgreSQL's and the agent's. */
+  readonly isUnused?: true;
 }
 
 export interface ServerState extends BasicState {

@@ -15,7 +15,7 @@ import type { ServerView } from '../../common/replication/driver.ts';
 import { currentNote, witnessNote } from '../../common/replication/notes.ts';
 import type { Observed } from '../observed.ts';
 import type { Input } from '../options.ts';
-import type { MemberDisk, MemberFile, ServerState } from './observed.ts';
+import type { BasicState, MemberDisk, MemberFile, ServerState } from './observed.ts';
 
 export const memberReport = declareReport('A member of a PostgreSQL cluster', {
   system: field.text('the system identifier of its data'),
@@ -101,6 +101,10 @@ export const incarnationOf = (facts: BaseFacts, observed: Observed): string | un
 /** A standby that was told to promote may take writes at any moment. */
 export const isPromoting = (observed: Observed): boolean =>
   serverOf(observed)?.readOnly === true && memberDiskOf(observed)?.isUnpromoted !== true;
+
+/** A new cluster with a logical source is closed from its first start. */
+export const isClosed = ({ options }: Input, server: BasicState | undefined): boolean =>
+  server?.isClosed === true || (server?.isUnused === true && options.source?.replication === 'logical');
 
 export const viewOf = (observed: Observed): ServerView => ({
   identity: memberOf(observed)?.server,

@@ -24,7 +24,8 @@ const startupQuery = `SELECT (SELECT wait_event FROM pg_stat_get_activity(NULL) 
     - current_setting('superuser_reserved_connections')::int - coalesce(current_setting('reserved_connections', true)::int, 0) AS full`;
 
 const progressQuery = `SELECT pg_is_in_recovery() AS standby, pg_last_wal_receive_lsn() AS received, pg_last_wal_replay_lsn() AS replayed,
-  extract(epoch FROM now() - coalesce(pg_last_xact_replay_timestamp(), pg_postmaster_start_time())) AS age`;
+  extract(epoch FROM now() - coalesce(pg_last_xact_replay_timestamp(), pg_postmaster_start_time())) AS age,
+  to_regrole('hostkeel_closed') IS NOT NULL AS closed, NOT EXISTS (SELECT FROM pg_authid WHERE rolname !~ '^(postgres$|pg_|hostkeel_)') AS unused`;
 
 const detailsQuery = `WITH settings AS (SELECT * FROM pg_settings) SELECT json_build_object(
   'version', split_part(current_setting('server_version'), ' ', 1),
@@ -111,6 +112,8 @@ const basicOf = (row: Row): BasicState => {
     lagSeconds: streams ? lagOf(row) : undefined,
     isFull: row['full'] === 't',
     isReplayPaused: row['waits'] === 'RecoveryPause',
+    ...(row['closed'] === 't' && { isClosed: true }),
+    ...(row['unused'] === 't' && { isUnused: true }),
   };
 };
 
