@@ -19,13 +19,24 @@ export interface PostgresSession {
 /** Over TCP without `tls`, the connection is encrypted if the server offers that. */
 export type PostgresEndpoint = SqlEndpoint & { readonly database?: string };
 
+export class PostgresError extends ProviderError {
+  /** The SQLSTATE, if the server has answered. */
+  code: string | undefined;
+  /** It may hold the values of a row. */
+  detail: string | undefined;
+}
+
 const failure = (endpoint: PostgresEndpoint, error: unknown, statement: Text = []): ProviderError => {
   const secrets = statement.filter((part) => part instanceof Secret);
   const [name, remedy] =
     'host' in endpoint
       ? [endpoint.host, "read that server's log"]
       : ['PostgreSQL', "read the server's log: agent logs"];
-  return new ProviderError(faultOf(error), `${name}: ${withoutSecrets(messageOf(error), secrets)}`, remedy);
+  const { code, detail } = error as Partial<PostgresError>;
+  return Object.assign(
+    new PostgresError(faultOf(error), `${name}: ${withoutSecrets(messageOf(error), secrets)}`, remedy),
+    { code, detail: detail && withoutSecrets(detail, secrets) },
+  );
 };
 
 const sessionOn = (client: Client, endpoint: PostgresEndpoint): PostgresSession => {

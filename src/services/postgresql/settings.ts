@@ -93,7 +93,7 @@ export const linesOf = (
           ]
         : []),
     ],
-    ident: [placesOf(input).own.owner, ...(replication ? ['root'] : [])].map(
+    ident: [placesOf(input).own.owner, ...(replication || input.options.backup ? ['root'] : [])].map(
       (user) => `hostkeel "${user}" ${superuser}`,
     ),
   };
