@@ -17,6 +17,8 @@ export interface SqlTarget {
   readonly database?: string;
   /** Connects as a replica would, and so outside the limit on clients' connections. */
   readonly replication?: true;
+  /** The messages, in hex, with which it answers PostgreSQL's START_REPLICATION before it ends that stream. */
+  readonly replies?: readonly string[];
 }
 
 export interface StepKinds {
