@@ -1,4 +1,4 @@
-/** Tells the read replicas from the voters: they are the members beyond `cluster.expected` (docs/mysql/read-replicas.md). Pure. */
+/** Tells the read replicas from the voters: they are the members beyond `cluster.expected` (docs/read-replicas.md). Pure. */
 import type { AgentConfig } from '../model/config.ts';
 import type { Facts } from '../model/facts.ts';
 import type { Member } from '../model/membership.ts';

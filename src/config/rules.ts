@@ -47,19 +47,23 @@ const oddNumbers: Rule = (value) => {
 
 const hasReaders = (value: unknown): boolean => valueAt(value, ['cluster', 'read_replicas']) === true;
 
+const isReplicated = (service: unknown): boolean =>
+  valueAt(service, ['profile']) === 'mysql' ||
+  (valueAt(service, ['profile']) === 'postgresql' && valueAt(service, ['options', 'replication']) === true);
+
 const readReplicas: Rule = (value) => {
   if (!hasReaders(value)) return [];
   const say = (message: string) => [finding(['cluster', 'read_replicas'], message)];
   const services = Object.values(valueAt(value, ['services']) ?? {});
-  if (!services.some((service) => valueAt(service, ['profile']) === 'mysql'))
-    return say('only a service of the profile mysql has read replicas: remove it');
+  if (!services.some(isReplicated))
+    return say('only the profile mysql, or postgresql with replication: true, has read replicas: remove it');
   const expected = valueAt(value, ['cluster', 'expected']) ?? 'auto';
   return expected === 'auto' || expected === 1
     ? say('needs the number of voters: write 3, 5 or 7 as cluster.expected')
     : [];
 };
 
-/** Every member keeps its binary logs for the delayed replica. */
+/** Every member keeps its logs for the delayed replica. */
 const longestDelayMs = 7 * 24 * 3_600_000;
 
 const delayedReplica: Rule = (value, { cluster }) => {

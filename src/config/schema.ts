@@ -41,7 +41,7 @@ const cluster = z
       .boolean()
       .optional()
       .describe(
-        'profile mysql: the members beyond expected are replicas for reading, which neither vote nor acknowledge',
+        'for a database: the members beyond expected are replicas for reading, which neither vote nor acknowledge',
       ),
     delayed_replica: duration(1_000)
       .optional()

@@ -64,7 +64,7 @@ const tooLarge = (because: string): VotersDecision => ({
   kind: 'refuse',
   because,
   remedy:
-    'set cluster.expected to the size of the group, or make the group smaller: hosts that are not to vote need a group of their own, or cluster.read_replicas: true if they run mysql',
+    'set cluster.expected to the size of the group, or make the group smaller: hosts that are not to vote need a group of their own, or cluster.read_replicas: true if they run a database',
   exit: 'refused',
 });
 

@@ -7,6 +7,7 @@ import { ProviderError } from '../../model/errors.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { Serving, Verdict } from '../../model/verdict.ts';
 import { timed } from '../common/check-verdict.ts';
+import { delayOf } from '../common/replication/delay.ts';
 import { activationIn } from '../common/replication/notes.ts';
 import { recordedRole } from '../common/replication/recorded-role.ts';
 import { untunedWarning } from '../common/tuning.ts';
@@ -22,7 +23,7 @@ import { withErrorLog } from './error-log.ts';
 import { bounded, isThrottled, observe, observedDialect } from './observe.ts';
 import type { DatadirState, Observed } from './observed.ts';
 import type { MysqlOptions } from './options.ts';
-import { delayOf, withoutDelay } from './readers/delay.ts';
+import { withoutDelay } from './readers/delay.ts';
 import { notesOf } from './replication/durability.ts';
 import { findErrant } from './replication/errant.ts';
 import { evaluateServing, servingWhenFull } from './replication/serving.ts';
@@ -115,7 +116,7 @@ export const check = (
     );
     const dialect = dialectOf(input.service, base, observed);
     const { server } = observed;
-    const isDelayed = delayOf(input, base, lastKnown(server)?.value) !== undefined;
+    const isDelayed = delayOf(input, base, lastKnown(server)?.value?.replication?.delaySeconds) !== undefined;
     const timely = isDelayed ? withoutDelay(server) : server;
     const hold = holdOf(input, base, observed);
     const find = findErrant(dialect, lastKnown(base.roles)?.value);
@@ -160,7 +161,9 @@ export const serving = async (
   try {
     const server = await readBasicState(ports, dialect, input.options.socket, ctx);
     const now = evaluateServing(server, role, isDrained);
-    return delayOf(input, base, server) === undefined ? now : { ...now, delayed: true };
+    return delayOf(input, base, server.replication?.delaySeconds) === undefined
+      ? now
+      : { ...now, delayed: true };
   } catch (error) {
     if (!isThrottled(error)) throw error;
     return servingWhenFull(role, activationIn(base.state, input.service));

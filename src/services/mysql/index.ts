@@ -13,6 +13,7 @@ import { sourceKey } from '../../model/source.ts';
 import { upgradeUnit } from '../../model/upgrade.ts';
 import { actionAdvice } from '../common/replication/actions.ts';
 import { coordinatorStages } from '../common/replication/coordinator.ts';
+import { publishDelay } from '../common/replication/delay.ts';
 import { publishEquipment } from '../common/replication/equipment.ts';
 import { tagsOf } from '../common/replication/follow-up-options.ts';
 import { publishRewind } from '../common/replication/rewind.ts';
@@ -41,7 +42,6 @@ import { dialects } from './dialect/index.ts';
 import { observe } from './observe.ts';
 import { type Observed, receivedOf, type ServerState } from './observed.ts';
 import { hasOrchestrator, type MysqlOptions, optionsSchema, problemsOf } from './options.ts';
-import { publishDelay } from './readers/delay.ts';
 import { publishRejoin } from './rejoin/repair.ts';
 import { rollbackStages } from './rejoin/rollback.ts';
 import { haltOf } from './replication/desired/broken.ts';
@@ -201,7 +201,7 @@ const serverProfile: Profile<MysqlOptions, Observed> = {
       ...serverReport.write(publishPassive(input, facts, lastKnown(observed.server)?.value)),
     })),
     ...(input.options.backup && { ...publishRewind(facts), ...rewindReport.write({ backsUpFirst: true }) }),
-    ...publishDelay(input, facts, lastKnown(observed.server)?.value),
+    ...publishDelay(input, facts, lastKnown(observed.server)?.value?.replication?.delaySeconds),
   }),
   check,
   needs: {

@@ -121,11 +121,6 @@ export const localLoginNote = declareNote(
   },
 );
 
-export const delayNote = declareNote('<service>.delay', 'The server is the delayed replica', {
-  server: field.text('the identity of its data'),
-  since: field.number('when it became that, Unix ms'),
-});
-
 export const savedNote = declareNote('<service>.saved', "A former primary's errant transactions were saved", {
   server: field.text('the identity of its data'),
   executed: field.text('what it had executed then'),

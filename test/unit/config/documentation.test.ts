@@ -16,7 +16,7 @@ const examplesIn = (path: string): readonly string[] =>
 
 it.each([
   ['mysql/servers', 'mysql/users'],
-  ['mysql/servers', 'mysql/read-replicas'],
+  ['mysql/servers', 'read-replicas'],
   ['postgresql/cluster', 'postgresql/users'],
 ])('the file of %s is valid, also with the fragment of %s', async (first, second) => {
   const [[file = ''], [fragment = '']] = [examplesIn(`docs/${first}.md`), examplesIn(`docs/${second}.md`)];

@@ -5,11 +5,11 @@ import type { BaseFacts, ProfileInput, ServicePorts } from '../../../engine/prof
 import type { CallContext } from '../../../model/call.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { attempt } from '../../common/observe.ts';
+import { delayOf } from '../../common/replication/delay.ts';
 import { observeReach } from '../datadir/copies.ts';
 import type { Observed } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
 import type { Seen } from '../replication/durability.ts';
-import { delayOf } from './delay.ts';
 
 export const observeTurn = async (
   input: ProfileInput<MysqlOptions>,
@@ -18,7 +18,7 @@ export const observeTurn = async (
   { dialect, server }: Omit<Seen, 'marker'>,
   ctx: CallContext,
 ): Promise<Pick<Observed, 'reach'>> => {
-  if (delayOf(input, base, server) === undefined) return {};
+  if (delayOf(input, base, server.replication?.delaySeconds) === undefined) return {};
   const record = lastKnown(base.roles)?.value;
   const top = record && highestClaim(record);
   if (top === undefined || server.replication?.host === addressOf(base, top.holder.instance)) return {};

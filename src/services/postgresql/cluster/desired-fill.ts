@@ -29,6 +29,7 @@ import {
   memberOf,
   otherWitnesses,
   reportBy,
+  witnessesAmongPeers,
 } from './reports.ts';
 import { rewindFunction } from './rewind-script.ts';
 import type { Pass } from './steps.ts';
@@ -50,12 +51,12 @@ SELECT 'CHECKPOINT' FROM pg_control_checkpoint() WHERE left(redo_wal_file, 8) <>
 
 /** Safe to repeat after a kill at any line. Data on which pg_rewind has begun and not ended is useless. */
 const fillScript = (input: Input): string => {
-  const { order, member, fillError, role } = memberPlacesOf(input);
+  const { order, member, fillError, role, applyDelay } = memberPlacesOf(input);
   return `set -eu
 bin=$1 method=$2 source=$3 kept=$4 saved=\${5-} first=\${6-} last=\${7-} order=${shellWord(order)}
 cd ${shellWord(placesOf(input).folder)}
 [ -e "$order" ] || exit 0
-rm -f ${role}
+rm -f ${role} ${shellWord(applyDelay)}
 try() { "$@" 2>${fillError} || { sed -E '\\#${progressLine}#d' ${fillError} >&2; return 1; }; }
 finish() { mv "$order" ${shellWord(member)}; sync .; rm -f ${rewindingName} .hostkeel-rewind.conf ${fillError}; exit 0; }
 # The server starts on its data again, and gets a new order when a primary answers.
@@ -129,8 +130,12 @@ export const donorsOf = (input: Input, facts: BaseFacts): readonly Voter[] => {
   const [primary, witnesses] = [holderReport(input, facts), otherWitnesses(input, facts)];
   if (primary?.admitsReplicas !== true) return witnesses;
   const isClose = ({ instance }: Voter) =>
+    reportBy(input, facts, instance).delaySeconds === undefined &&
     (reportBy(input, facts, instance).lagSeconds ?? Number.POSITIVE_INFINITY) <= maxLagSeconds;
-  return [...witnesses.filter(isClose), { instance: primary.instance, address: primary.address }];
+  return [
+    ...witnessesAmongPeers(input, facts).filter(isClose),
+    { instance: primary.instance, address: primary.address },
+  ];
 };
 
 const runWants = ({ stage, input }: Pass, args: readonly string[], because: string): readonly Want[] => {

@@ -1,5 +1,6 @@
 /** Lowers the limits that no standby may have below its primary's. That takes a restart of the primary, without a switchover. Pure. */
 
+import { isReader } from '../../../cluster/readers.ts';
 import { isMoving } from '../../../failover/election/outage.ts';
 import { isOpen, windowAt } from '../../../model/maintenance.ts';
 import { lastKnown } from '../../../model/reading.ts';
@@ -30,7 +31,8 @@ const endsRollout = ({ input, facts }: Pass, unit: UnitWant): boolean => {
     (window === undefined || isOpen(windowAt(window, now), now)) &&
     facts.peers.every(
       ({ instance, status }) =>
-        status?.rollout?.state === 'taken' && reportBy(input, facts, instance).streams,
+        status?.rollout?.state === 'taken' &&
+        (reportBy(input, facts, instance).streams || isReader(input.config, facts, instance)),
     )
   );
 };

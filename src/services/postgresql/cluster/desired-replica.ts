@@ -1,17 +1,21 @@
 /** The wants of a standby: it follows the primary, drains, or fetches from another replica. Pure. */
 
+import { isReader } from '../../../cluster/readers.ts';
 import { activationOf } from '../../../cluster/record/epochs.ts';
 import type { WitnessNote } from '../../../failover/lossless/testimony.ts';
 import { isCurrent } from '../../../failover/lossless/testimony.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Voter } from '../../../model/roles.ts';
 import type { DoWant, Want } from '../../../model/want.ts';
+import { delayOf } from '../../common/replication/delay.ts';
 import type { Decided } from '../../common/replication/driver.ts';
 import { untilInSync } from '../../common/replication/in-sync.ts';
 import { inIncarnation, isUnattached, unattachedNote, witnessNote } from '../../common/replication/notes.ts';
 import { evenFull, evenPaused, refuse, stopUnit, waitFor } from '../../common/wants.ts';
 import { placesOf } from '../places.ts';
+import { delayWants, trimWants } from './desired-delay.ts';
 import { orderWants } from './desired-fill.ts';
+import { readerSetting } from './places.ts';
 import { historyName, positions, showPosition, tipOf } from './position.ts';
 import type { Present } from './present.ts';
 import type { Obstacle } from './rejoin.ts';
@@ -31,7 +35,15 @@ export const attachSteps = (pass: Pass, address: string, because: string, more =
   ...(isUnattached(pass.facts, pass.input.service)
     ? [noteStep(pass, unattachedNote(pass.input.service).clear(), 'it replicates again')]
     : []),
-  ...settingSteps(pass, { ...receivingFrom(pass, address), ...more }, because),
+  ...settingSteps(
+    pass,
+    {
+      ...receivingFrom(pass, address),
+      ...(isReader(pass.input.config, pass.facts) && { [readerSetting]: 'on' }),
+      ...more,
+    },
+    because,
+  ),
 ];
 
 export const drainWants = (context: Context, because: string): readonly Want[] => {
@@ -198,9 +210,39 @@ const streamingWants = (context: Context, { writer, epoch }: Decided<'follow'>):
     : untilInSync(input, facts, primary.instance);
 };
 
+/** The delayed replica is not drained. Undefined for any other, and if its data has to be replaced. */
+const delayedWants = (context: Context): readonly Want[] | undefined => {
+  const { input, facts, server } = context;
+  if (server.delaySeconds === undefined || delayOf(input, facts, server.delaySeconds) === undefined)
+    return undefined;
+  const primary = holderReport(input, facts);
+  if (primary?.admitsReplicas !== true) return [];
+  const attaching = attachSteps(context, primary.address, `${primary.instance} is the primary`);
+  if (server.isReplayPaused)
+    return [
+      ...attaching,
+      waitFor(
+        'barrier',
+        'its replay is resumed',
+        ['an operator'],
+        'an operator has paused the delayed replica',
+      ),
+    ];
+  if (obstacleOf(input, facts, context, primary) !== undefined) return undefined;
+  // Its note has to name the epoch whose WAL it still replays, or no rewind could be proved safe.
+  if (server.timeline !== tipOf(primary.executed)?.timeline && server.holdsBack)
+    return [...attaching, ...trimWants(context, primary)];
+  return [
+    ...attaching,
+    ...witnessSteps(context, nextNote(context, primary)),
+    ...(server.streams || server.holdsBack ? [] : [untilStreaming(context, primary)]),
+  ];
+};
+
 export const followWants = (context: Context, decision: Decided<'follow'>): readonly Want[] => [
   ...witnessSteps(context, noteFromRecord(context)),
-  ...streamingWants(context, decision),
+  ...delayWants(context),
+  ...(delayedWants(context) ?? streamingWants(context, decision)),
 ];
 
 /** New data takes no connections until it has streamed enough WAL to be consistent. */

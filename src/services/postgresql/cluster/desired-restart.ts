@@ -1,5 +1,6 @@
 /** Decides when a member's server may restart, and when it must although its files are unchanged. Pure. */
 
+import { isReader } from '../../../cluster/readers.ts';
 import { isMoving } from '../../../failover/election/outage.ts';
 import { isOpen, type WindowTimes, windowAt } from '../../../model/maintenance.ts';
 import { lastKnown } from '../../../model/reading.ts';
@@ -15,6 +16,7 @@ const free = (restartBecause: string): Rule => ({ restart: 'free', restartBecaus
 
 const isNeededToAcknowledge = ({ input, facts }: Pass, { streams }: ServerState): boolean =>
   streams &&
+  !isReader(input.config, facts) &&
   facts.peers.filter(({ instance }) => reportBy(input, facts, instance).durability?.acknowledges).length <
     (activeEpoch(facts)?.lossless?.acks ?? 0);
 

@@ -21,6 +21,7 @@ import type { Input } from '../options.ts';
 import { databaseOf } from '../options.ts';
 import { placesOf } from '../places.ts';
 import { passwordFile } from './connection.ts';
+import { withApplyDelay } from './desired-delay.ts';
 import { fillWants, orderWants } from './desired-fill.ts';
 import { withLowering } from './desired-lowering.ts';
 import { governed } from './desired-restart.ts';
@@ -157,7 +158,7 @@ const creatingWants = (pass: Pass, create: readonly Want[]): readonly Want[] => 
 /** The primary sets up the login, once its commits are acknowledged. */
 const loginGate = ({ input, facts, observed }: Pass): readonly Want[] | undefined => {
   const [server, { login }] = [serverOf(observed), observed];
-  if (isClosed(input, server)) return [];
+  if (isClosed(input, server) || server?.delaySeconds !== undefined) return [];
   if (server?.readOnly === false && (server.standbyNames === '' || server.acknowledgers > 0))
     return undefined;
   if (login?.kind === 'ok' || (login === undefined && activeEpoch(facts) !== undefined)) return [];
@@ -194,7 +195,7 @@ const runningWants = (pass: Pass, single: Program, reads: readonly FileWant[]): 
   });
   const hasServed = memberOf(observed)?.phase === 'member' && activeEpoch(facts) !== undefined;
   return [
-    ...files,
+    ...files.map((file) => withApplyDelay(input, file)),
     ...passwordFile(input, facts),
     ...tornLockWants(pass),
     ...wants.flatMap((want): readonly Want[] => {

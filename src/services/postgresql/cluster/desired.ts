@@ -27,6 +27,7 @@ import { refuse, waitFor } from '../../common/wants.ts';
 import type { Observed } from '../observed.ts';
 import type { Input } from '../options.ts';
 import { checkpointStages } from './desired-checkpoint.ts';
+import { heartbeatStages } from './desired-delay.ts';
 import { drillStages } from './desired-drill.ts';
 import {
   changeWants,
@@ -164,7 +165,12 @@ export const memberStages = (input: Input, facts: Facts, observed: Observed): re
     ...side,
     ...(typeof present === 'string'
       ? []
-      : [slotStage(present), ...checkpointStages(present), ...drillStages(present)]),
+      : [
+          slotStage(present),
+          ...checkpointStages(present),
+          ...drillStages(present),
+          ...heartbeatStages(present),
+        ]),
     ...coordinatorStages(input, facts),
     ...effectStages(input, facts, isClosed(input, serverOf(observed)) ? asStandby(view) : view),
     ...returnedStages(input.service, facts),

@@ -7,6 +7,7 @@ import { timed } from '../../common/check-verdict.ts';
 import { within } from '../../common/observe.ts';
 import { actionAdvice } from '../../common/replication/actions.ts';
 import { cancelledWarning } from '../../common/replication/cancelled-commits.ts';
+import { delayOf } from '../../common/replication/delay.ts';
 import { publishEquipment } from '../../common/replication/equipment.ts';
 import { tagsOf } from '../../common/replication/follow-up-options.ts';
 import { guardedOf } from '../../common/replication/guarded.ts';
@@ -36,7 +37,7 @@ import { isClosed, memberOf, serverOf, viewOf } from './reports.ts';
 import { isWritable, readBasicState } from './server-state.ts';
 import { fencingOf } from './steps.ts';
 import { memberProblems } from './validate.ts';
-import { memberVerdicts, roleOf, servingOf } from './verdicts.ts';
+import { memberVerdicts, roleOf, servingOf, withLateLogin } from './verdicts.ts';
 import { publishVerification, verificationWarning } from './verification.ts';
 
 type Postgresql = Profile<PostgresqlOptions, Observed>;
@@ -52,7 +53,11 @@ const primary: PrimaryOperations<PostgresqlOptions, Observed> = {
       server,
       roleOf(input, base, member.kind === 'ok' ? member.value.server : undefined).role,
     );
-    return isClosed(input, server) ? { ...serving, closed: true } : serving;
+    return {
+      ...serving,
+      ...(isClosed(input, server) && { closed: true }),
+      ...(delayOf(input, base, server.delaySeconds) !== undefined && { delayed: true }),
+    };
   },
   isWritable,
   serverDisk,
@@ -134,6 +139,7 @@ export const replicated = ({ alone: _, ...single }: Postgresql): Postgresql => (
         cancelledWarning('within the last day, clients have cancelled commits that waited for a replica');
       return [
         ...verdicts(input, base, own)
+          .map((one) => (server?.delaySeconds === undefined ? one : withLateLogin(one)))
           .map((one) => (one.check === 'tls' && warning ? { ...one, warning } : one))
           .map((one) => (one.check === 'process' ? { ...one, ...tuningWarning(input, observed) } : one)),
         ...memberVerdicts(input, base, observed).map((one) =>

@@ -46,9 +46,13 @@ export interface BasicState {
   /** The host in its primary_conninfo. */
   readonly source: string | undefined;
   readonly streams: boolean;
-  /** Undefined unless it streams. */
+  /** Undefined unless it streams or holds WAL back. */
   readonly lagSeconds: number | undefined;
   readonly isReplayPaused: boolean;
+  /** Its recovery_min_apply_delay, if it has one. */
+  readonly delaySeconds?: number;
+  /** It has delayed WAL left. PostgreSQL starts a receiver only after that, so it follows although it may not stream. */
+  readonly holdsBack?: true;
   /** Only reserved connections are free. */
   readonly isFull: boolean;
   /** Applications are shut out: it is a logical standby, or was a source until a cutover. */
@@ -67,6 +71,8 @@ export interface ServerState extends BasicState {
   /** The later timelines of which it has a history file. It tries to follow the last. */
   readonly later: readonly Span[];
   readonly oldestWal: bigint;
+  /** How far it has received since its start. */
+  readonly received?: bigint;
   readonly segmentBytes: bigint;
   readonly receives: boolean;
   /** It has found no more WAL to replay, and no receiver runs. */

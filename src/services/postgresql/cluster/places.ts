@@ -20,6 +20,9 @@ export const replicator = 'hostkeel_replication';
 /** The application_name of the session that checkpoints before a switchover. */
 export const checkpointSession = 'hostkeel checkpoint';
 
+/** A setting by which a standby in another region tells a read replica from a voter. */
+export const readerSetting = 'hostkeel.reader';
+
 export const memberPlacesOf = (input: Input) => {
   const { folder, settings, socket } = placesOf(input);
   const runtime = `${socket}/hostkeel-${input.service}`;
@@ -29,6 +32,8 @@ export const memberPlacesOf = (input: Input) => {
     order: `${folder}/.hostkeel-order.json`,
     rewinding: `${folder}/${rewindingName}`,
     config: `${settings}/cluster.conf`,
+    /** The delayed replica's setting. It is on disk, because a start without it would replay everything. */
+    applyDelay: `${folder}/.hostkeel-delay.conf`,
     startScript: `${settings}/start.sh`,
     fillScript: `${settings}/fill.sh`,
     passwords: `${settings}/pgpass`,

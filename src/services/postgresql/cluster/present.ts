@@ -1,5 +1,6 @@
 /** Builds the input of the role decision for a member, and what its agent publishes. Pure. */
 
+import { isReader } from '../../../cluster/readers.ts';
 import { activationOf } from '../../../cluster/record/epochs.ts';
 import { serviceReport } from '../../../cluster/reports/service.ts';
 import { addressOf } from '../../../cluster/voters/listed.ts';
@@ -12,6 +13,7 @@ import { lastKnown } from '../../../model/reading.ts';
 import type { Published } from '../../../model/report.ts';
 import type { ClaimEntry } from '../../../model/roles.ts';
 import { stallSeconds } from '../../../model/switchover.ts';
+import { publishDelay } from '../../common/replication/delay.ts';
 import type { OwnServer } from '../../common/replication/in-sync.ts';
 import { isMuted, publishInSync } from '../../common/replication/in-sync.ts';
 import { activationIn, isUnattached, resigningNote } from '../../common/replication/notes.ts';
@@ -32,6 +34,7 @@ import {
   memberDiskOf,
   memberOf,
   memberReport,
+  serverOf,
   witnessNoteOf,
 } from './reports.ts';
 import { quorumNames } from './role-settings.ts';
@@ -119,7 +122,8 @@ const reportOf = (seen: Omit<Present, 'role'>) => {
     isUnattached(facts, input.service) &&
     member.server === record?.writers.find(({ epoch }) => epoch === fenced)?.holder.server &&
     !positions.contains(top.baseGtid, server.executed);
-  const unrewound = isAhead ? { passive: 'it has yet to be rewound' } : {};
+  const reader = isReader(input.config, facts) ? { passive: 'it is a read replica' } : {};
+  const unrewound = isAhead ? { passive: 'it has yet to be rewound' } : reader;
   return {
     report,
     counted: isStandby ? countedPosition(opened, standbyOf(seen, opened)) : server.executed,
@@ -281,6 +285,7 @@ export const publishMember = (input: Input, observed: Observed, facts: Facts): P
         !isRestarting(input, facts, observed) && { down: true, starts: isStarting(observed) }),
     }),
     ...(typeof present !== 'string' && !isPromoting(observed) && ofServer(present)),
+    ...publishDelay(input, facts, serverOf(observed)?.delaySeconds),
     // The primary alone decides whose acknowledgements count.
     ...publishInSync(input, facts, {
       mute: false,

@@ -1,5 +1,6 @@
 /** `agent rebuild` for a member: whether it is safe, what it gives up, and its steps (docs/postgresql/operations.md). Pure. */
 
+import { isReader } from '../../../cluster/readers.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { RebuildDecision, RebuildPlan, RebuildView } from '../../../model/rebuild.ts';
@@ -47,6 +48,7 @@ const objectionsOf = (
   const own = writes(scope, server?.readOnly === false);
   if (own.length > 0) return [...pauses(scope), ...own];
   const isNeeded =
+    !isReader(input.config, scope.facts) &&
     server?.streams === true &&
     !otherReplicas(scope).some(({ instance }) => reportBy(input, scope.facts, instance).streams);
   return [

@@ -18,7 +18,7 @@ export type Obstacle =
   | { readonly kind: 'errant'; readonly because: string };
 
 /** Whether every successor since this data last had a role was proved to have all acknowledged commits. */
-const wasHandedOver = (input: Input, facts: BaseFacts, member: MemberFile): boolean => {
+export const wasHandedOver = (input: Input, facts: BaseFacts, member: MemberFile): boolean => {
   const notes = [
     currentNote(facts, witnessNote(input.service))?.epoch ?? 0,
     currentNote(facts, unattachedNote(input.service))?.epoch ?? 0,

@@ -1,6 +1,7 @@
 /** Reads what the other members publish, and this member's own identity and notes. Pure. */
 
 import * as z from 'zod';
+import { isReader } from '../../../cluster/readers.ts';
 import { lastActivated } from '../../../cluster/record/epochs.ts';
 import { addressOf } from '../../../cluster/voters/listed.ts';
 import type { BaseFacts } from '../../../engine/profile/profile.ts';
@@ -71,13 +72,17 @@ export const holderReport = (input: Input, facts: BaseFacts) => {
 export type HolderReport = NonNullable<ReturnType<typeof holderReport>>;
 
 /** The other hosts that hold all that they acknowledged in the active epoch. */
-export const otherWitnesses = (input: Input, facts: BaseFacts): readonly Voter[] =>
+export const witnessesAmongPeers = (input: Input, facts: BaseFacts): readonly Voter[] =>
   facts.peers
     .filter(({ instance }) => {
       const { witness } = reportBy(input, facts, instance).durability ?? {};
       return witness !== undefined && witness.epoch === activeEpoch(facts)?.epoch;
     })
     .map(({ instance, address }) => ({ instance, address }));
+
+/** Without the read replicas, on which no failover rests. */
+export const otherWitnesses = (input: Input, facts: BaseFacts): readonly Voter[] =>
+  witnessesAmongPeers(input, facts).filter(({ instance }) => !isReader(input.config, facts, instance));
 
 export const witnessNoteOf = ({ service }: Input, facts: BaseFacts): WitnessNote | undefined =>
   currentNote(facts, witnessNote(service));

@@ -24,8 +24,10 @@ const startupQuery = `SELECT (SELECT wait_event FROM pg_stat_get_activity(NULL) 
     - current_setting('superuser_reserved_connections')::int - coalesce(current_setting('reserved_connections', true)::int, 0) AS full`;
 
 const progressQuery = `SELECT pg_is_in_recovery() AS standby, pg_last_wal_receive_lsn() AS received, pg_last_wal_replay_lsn() AS replayed,
+  CASE WHEN current_setting('recovery_min_apply_delay') <> '0' AND pg_is_in_recovery() THEN pg_is_wal_replay_paused() END AS paused,
   extract(epoch FROM now() - coalesce(pg_last_xact_replay_timestamp(), pg_postmaster_start_time())) AS age,
-  to_regrole('hostkeel_closed') IS NOT NULL AS closed, NOT EXISTS (SELECT FROM pg_authid WHERE rolname !~ '^(postgres$|pg_|hostkeel_)') AS unused`;
+  to_regrole('hostkeel_closed') IS NOT NULL AS closed, NOT EXISTS (SELECT FROM pg_authid WHERE rolname !~ '^(postgres$|pg_|hostkeel_)') AS unused,
+  extract(epoch FROM current_setting('recovery_min_apply_delay')::interval) AS delay`;
 
 const detailsQuery = `WITH settings AS (SELECT * FROM pg_settings) SELECT json_build_object(
   'version', split_part(current_setting('server_version'), ' ', 1),
@@ -97,7 +99,9 @@ const lsnIn = (row: Row, column: string): bigint => parseLsn(String(row[column] 
 const lagOf = (row: Row): number => {
   const behind = lsnIn(row, 'received') - lsnIn(row, 'replayed');
   const waits = String(row['waits'] ?? '');
-  const isHeld = /^(Recovery(Conflict|Pause|ApplyDelay)|BufferPin|relation)/.test(waits);
+  if (waits === 'RecoveryApplyDelay')
+    return Math.max(1, Math.floor(Math.min(Number(row['age']), Number(row['delay']))));
+  const isHeld = /^(Recovery(Conflict|Pause)|BufferPin|relation)/.test(waits);
   return waits !== 'RecoveryWalStream' && behind > (isHeld ? 0 : 2 ** 20)
     ? Math.max(0, Math.floor(Number(row['age'])))
     : 0;
@@ -105,13 +109,19 @@ const lagOf = (row: Row): number => {
 
 const basicOf = (row: Row): BasicState => {
   const [readOnly, streams] = [row['standby'] === 't', row['receiver'] === 'streaming'];
+  const delaySeconds = readOnly ? Number(row['delay']) : 0;
+  const holdsBack =
+    delaySeconds > 0 && !/^Recovery(WalStream|RetrieveRetryInterval)$/.test(String(row['waits']));
   return {
     readOnly,
     source: readOnly ? sourceIn(String(row['conninfo'])) : undefined,
     streams,
-    lagSeconds: streams ? lagOf(row) : undefined,
+    lagSeconds: streams || holdsBack ? lagOf(row) : undefined,
+    ...(delaySeconds > 0 && { delaySeconds }),
+    ...(holdsBack && { holdsBack }),
     isFull: row['full'] === 't',
-    isReplayPaused: row['waits'] === 'RecoveryPause',
+    // A delayed replay pauses only when its next commit is due.
+    isReplayPaused: row['waits'] === 'RecoveryPause' || (holdsBack && row['paused'] === 't'),
     ...(row['closed'] === 't' && { isClosed: true }),
     ...(row['unused'] === 't' && { isUnused: true }),
   };
@@ -182,7 +192,9 @@ export const readServerState = async (
 ): Promise<ServerState | undefined> => {
   const row = await readRow(input, ports, ctx);
   const basic = basicOf(row);
-  if (basic.readOnly && row['received'] === null && !isIdle(row)) return undefined;
+  // The delayed replica has acknowledged nothing, and its replay takes as long as the delay.
+  const isDelayed = basic.holdsBack && (await ports.files.exists(memberPlacesOf(input).applyDelay));
+  if (basic.readOnly && row['received'] === null && !isIdle(row) && !isDelayed) return undefined;
   const [wal, timeline] = [`${placesOf(input).data}/pg_wal`, Number(row['timeline'])];
   const historyOf = async (of: number) => (await ports.files.read(`${wal}/${historyName(of)}`)) ?? '';
   const [names, history] = await Promise.all([listIf(ports.files, wal), historyOf(timeline)]);
@@ -211,6 +223,7 @@ export const readServerState = async (
     timeline,
     history,
     later: later.flat(),
+    received: lsnIn(row, 'received'),
     oldestWal: segments.map((name) => segmentStart(name, BigInt(row['segment'] ?? 0))).reduce(earlier, end),
     segmentBytes: BigInt(row['segment'] ?? 0),
     receives,

@@ -8,6 +8,7 @@ import type { Serving } from '../../../model/verdict.ts';
 import { maxLagSeconds } from '../../../model/verdict.ts';
 import type { CheckVerdict } from '../../common/check-verdict.ts';
 import { defineCheck } from '../../common/check-verdict.ts';
+import { delayOf } from '../../common/replication/delay.ts';
 import type { Recorded, RecordedRole } from '../../common/replication/recorded-role.ts';
 import { recordedRole } from '../../common/replication/recorded-role.ts';
 import { lagMeasure } from '../../common/verdicts.ts';
@@ -67,7 +68,7 @@ const replication = ({ server, role, answer }: Checked): Finding => {
   if (server.isReplayPaused)
     return ['fail', found, `${because}: agent sql -e 'SELECT pg_catalog.pg_wal_replay_resume()'`];
   return replica
-    ? ['pass', found, 'it streams']
+    ? ['pass', found, server.streams ? 'it streams' : 'it connects once it has replayed its delayed WAL']
     : ['fail', found, answer?.kind === 'unknown' ? answer.because : because];
 };
 
@@ -193,6 +194,15 @@ const slotsVerdict = ({ readOnly: isStandby, idleSlots }: ServerState): CheckVer
   };
 };
 
+export const withLateLogin = (verdict: CheckVerdict): CheckVerdict =>
+  verdict.check === 'login' && verdict.outcome === 'fail'
+    ? {
+        ...verdict,
+        outcome: 'unknown',
+        because: `a new password reaches the delayed replica late: ${verdict.because}`,
+      }
+    : verdict;
+
 export const roleOf = ({ service, config }: Input, base: BaseFacts, server: string | undefined): Recorded => {
   const instance = lastKnown(base.identity)?.value.instance;
   return recordedRole(
@@ -213,7 +223,9 @@ export const memberVerdicts = (
   if (!('epoch' in role)) return checks.map(([, say]) => say('unknown', 'no role', role.because));
   if (reading?.kind !== 'known')
     return checks.map(([, say]) => say('unknown', 'not seen', reading?.because ?? ''));
-  const server = reading.value;
+  const { lagSeconds } = reading.value;
+  const delay = delayOf(input, base, reading.value.delaySeconds) ?? 0;
+  const server = { ...reading.value, lagSeconds: lagSeconds && Math.max(0, lagSeconds - delay) };
   const [member, primary] = [memberOf(observed), holderReport(input, base)];
   const obstacle =
     member && primary?.admitsReplicas ? obstacleOf(input, base, { member, server }, primary) : undefined;
