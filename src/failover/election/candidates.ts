@@ -15,6 +15,9 @@ const isBlank = (input: RoleInput, instance: string): boolean =>
 const isNearlyFull = (input: RoleInput, instance: string): boolean =>
   (instance === input.self.instance ? input.local : freshServer(input, instance)).nearlyFull === true;
 
+const slotCount = (input: RoleInput, instance: string): number =>
+  (instance === input.self.instance ? input.local : freshServer(input, instance)).failoverSlots?.length ?? 0;
+
 /** Whether an operator has excluded the server from promotion in the arbiter. */
 export const isBarred = ({ arbiter }: Pick<RoleInput, 'arbiter'>, address: string): boolean =>
   arbiter?.kind === 'known' &&
@@ -67,6 +70,7 @@ export const candidatesOf = (
       one.voter.instance !== requested,
       one.isOut === true,
       isUnequipped(input, one.voter.instance),
+      -slotCount(input, one.voter.instance),
       able.some((other) => (seriesOf(other.version) ?? 0) < (seriesOf(one.version) ?? 0)),
       !contains(holds(one), top.baseGtid),
       !complete.includes(one),

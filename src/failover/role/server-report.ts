@@ -56,6 +56,9 @@ export const serverReport = declareReport('A replicated database server', {
   leased: field.flag('it is read-only, and has the lease on which it would become writable'),
   passive: field.text('why it acknowledges no commit, and is promoted only by an operator'),
   lacks: field.list('what the data or the primary has, and this server cannot offer; it is promoted last'),
+  failoverSlots: z
+    .array(z.string())
+    .describe('the logical slots that it has, or would have as the primary; absent if it cannot copy any'),
   differs: field.list("the settings whose effective values are not the primary's"),
   delaySeconds: field.number('how far it stays behind the primary on purpose'),
   delayedSince: field.number('when it became the delayed replica, Unix ms'),

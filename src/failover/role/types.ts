@@ -52,6 +52,8 @@ export interface LocalServer {
   readonly passive?: string;
   /** It lacks an extension, a plugin or the like that the primary has. */
   readonly unequipped?: boolean;
+  /** The logical slots that it would have as the primary. */
+  readonly failoverSlots?: readonly string[] | undefined;
   /** As the primary, it would soon have to give way to a host with more room. */
   readonly nearlyFull?: boolean;
   /** The id of the switchover that this host has given up. */

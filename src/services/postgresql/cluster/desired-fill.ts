@@ -17,6 +17,7 @@ import { fillNote } from '../notes.ts';
 import type { Input } from '../options.ts';
 import type { Binaries } from '../places.ts';
 import { account, placesOf } from '../places.ts';
+import { olderWalFunction } from '../slots/older-wal-script.ts';
 import { conninfoOf } from './connection.ts';
 import { progressLine } from './fill-output.ts';
 import type { Fill, MemberFile } from './observed.ts';
@@ -62,6 +63,7 @@ finish() { mv "$order" ${shellWord(member)}; sync .; rm -f ${rewindingName} .hos
 # The server starts on its data again, and gets a new order when a primary answers.
 withdraw() { rm -f ${rewindingName}; sync .; rm "$order"; exit 1; }
 ${rewindFunction(input)}
+${olderWalFunction}
 ${unlessStillFunction(stillMs)}
 if [ -n "$saved" ] && [ ! -e "$saved" ] && [ -d data/pg_wal ] && [ ! -e ${rewindingName} ]; then
   ls data/pg_wal | awk -v first="x$first" -v last="x$last" 'length == 24 && "x" $0 >= first && "x" $0 <= last' |
@@ -91,6 +93,7 @@ if [ "$method" != restore ] || ! bash ${restoreScriptPath(input)} "$bin" "$sourc
   rm -rf .hostkeel-copy
   try unless_still "$bin/pg_basebackup" --no-password --checkpoint=fast --no-manifest --progress --dbname="$source" --pgdata=.hostkeel-copy
 fi
+older_wal .hostkeel-copy
 mv -T .hostkeel-copy data
 sync .
 echo 'copied'

@@ -7,6 +7,7 @@ import { librariesIn } from '../libraries.ts';
 import type { Input } from '../options.ts';
 import { socketOf } from '../places.ts';
 import { literal } from '../quote.ts';
+import { syncSettings } from '../slots/state.ts';
 import { memberPlacesOf } from './places.ts';
 import { limitSettings } from './program.ts';
 import { draining, roleSettings } from './role-settings.ts';
@@ -16,6 +17,7 @@ const ofRole = [
   'archive_mode',
   'archive_command',
   ...roleSettings,
+  ...syncSettings,
   ...limitSettings,
   ...Object.keys(draining),
   'wal_receiver_timeout',

@@ -6,6 +6,7 @@ import type { MaterialProblem, TlsMaterial } from '../../../tls/sources.ts';
 import type { Parsed } from '../../common/marker-file.ts';
 import { markerReader } from '../../common/marker-file.ts';
 import type { Equipment } from '../../common/replication/equipment.ts';
+import type { SlotState } from '../slots/state.ts';
 import type { Span } from './position.ts';
 export interface Fill {
   readonly method: 'rewind' | 'copy';
@@ -97,6 +98,7 @@ export interface ServerState extends BasicState {
   /** It writes its dirty buffers at the agent's request. */
   readonly isCheckpointing: boolean;
   readonly hasReplicator: boolean;
+  readonly slotState: SlotState;
   /** Slots of clients that nobody reads. `pinsRows`: by hot_standby_feedback it holds up the primary's VACUUM. */
   readonly idleSlots: readonly { readonly name: string; readonly pinsRows: boolean }[];
   /** Besides the built-in ones. A copy cannot replace their directories. */

@@ -7,6 +7,7 @@ import { postgresqlLedgerSql } from '../../../model/drill-ledger.ts';
 import { listIf } from '../../common/observe.ts';
 import type { Input } from '../options.ts';
 import { placesOf } from '../places.ts';
+import { slotStateSql, syncSettings } from '../slots/state.ts';
 import { sourceIn } from './connection.ts';
 import type { BasicState, ServerState } from './observed.ts';
 import { checkpointSession, memberPlacesOf, replicator } from './places.ts';
@@ -32,7 +33,7 @@ const progressQuery = `SELECT pg_is_in_recovery() AS standby, pg_last_wal_receiv
 const detailsQuery = `WITH settings AS (SELECT * FROM pg_settings) SELECT json_build_object(
   'version', split_part(current_setting('server_version'), ' ', 1),
   'roleLoaded', coalesce(current_setting('hostkeel.role', true), ''),
-  'overridden', ARRAY(SELECT name FROM settings WHERE name IN (${list(roleSettings)}, 'synchronous_commit') AND sourcefile LIKE '%/postgresql.auto.conf'),
+  'overridden', ARRAY(SELECT name FROM settings WHERE name IN (${list([...roleSettings, ...syncSettings])}, 'synchronous_commit') AND sourcefile LIKE '%/postgresql.auto.conf'),
   'standbyNames', current_setting('synchronous_standby_names'),
   'commitsWait', current_setting('synchronous_commit') IN ('on', 'remote_apply'),
   'exempt', ARRAY(SELECT concat_ws(' in ', 'role ' || nullif(setrole, 0)::regrole, 'database ' || datname)
@@ -47,6 +48,7 @@ const detailsQuery = `WITH settings AS (SELECT * FROM pg_settings) SELECT json_b
   'limits', (SELECT json_object_agg(name, setting::int) FROM settings WHERE name IN (${list(limitSettings)})),
   'raised', ARRAY(SELECT name FROM settings WHERE name IN (${list(limitSettings)}) AND source = 'command line'),
   'tablespaces', ARRAY(SELECT spcname FROM pg_tablespace WHERE spcname !~ '^pg_'),
+  'slotState', ${slotStateSql},
   'idleSlots', ARRAY(SELECT json_build_object('name', slot_name, 'pinsRows', coalesce(xmin, catalog_xmin) IS NOT NULL AND current_setting('hot_standby_feedback')::bool)
     FROM pg_replication_slots WHERE (slot_name !~ '^hostkeel_' OR slot_type = 'logical') AND NOT active AND restart_lsn IS NOT NULL),
   'slots', ARRAY(SELECT json_build_object('name', slot_name, 'from', restart_lsn) FROM pg_replication_slots WHERE slot_name ~ '^hostkeel_' AND slot_type = 'physical')
@@ -76,6 +78,7 @@ type Details = Pick<
   | 'raised'
   | 'slots'
   | 'idleSlots'
+  | 'slotState'
   | 'tablespaces'
 >;
 

@@ -52,6 +52,7 @@ const stateOf = ({ pg, server, db }: Node): ServerState => {
       exempt: [],
       unlogged: [],
       idleSlots: [],
+      slotState: { all: [], canSync: false, sendsFeedback: false, receivesBySlot: false, recentXid: 0 },
       isFull: false,
       tablespaces: [],
       limits: {},
