@@ -106,11 +106,11 @@ it('follows a cutover to the standby and back, and reads only from the cluster t
   ] as const) {
     const old = router.writer();
     expect(await old.server).toBe(from.address);
-    from.state.role = 'none';
+    from.state.closed = true;
     await router.until({ primary: '' });
     const held = router.writer();
     await router.untilHeld(to === three ? 1 : 2);
-    to.state.role = 'primary';
+    Object.assign(to.state, { role: 'primary', closed: false });
     expect([await held.server, await old.ended]).toEqual([to.address, 'closed']);
     await expect.poll(() => router.reader().server, { timeout: 20_000 }).toBe(replica.address);
     await router.until({ replicas: 1 });

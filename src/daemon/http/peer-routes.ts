@@ -24,7 +24,8 @@ const forOwnCluster =
 
 /** A router holds new connections at its first 503, so a busy primary keeps its 200 there. Under its lease no other can be one. */
 const takesClients = async (view: OwnView, query: URLSearchParams): Promise<boolean> => {
-  const { primary, silent } = await view.serving();
+  const { primary, silent, closed } = await view.serving();
+  if (closed) return false;
   if (query.get('connections') !== 'new') return primary;
   return (primary || (silent === 'slow' && view.wasPrimary?.() === true)) && view.admits?.() !== false;
 };
@@ -46,7 +47,8 @@ const replica = async (view: OwnView, query: URLSearchParams): Promise<Answer> =
   const asked = query.get('lag');
   const limit = asked === null ? maxLagSeconds : lagLimit(asked);
   if (limit === undefined) return { status: 400, body: 'lag is a duration like 500ms, 10s or 2m\n' };
-  const { replica: streams, lagSeconds, staleSeconds, delayed } = await view.serving();
+  const { replica: streams, lagSeconds, staleSeconds, delayed, closed } = await view.serving();
+  if (closed) return { status: 503, body: 'not replica\n' };
   return !delayed && ((streams ? lagSeconds : staleSeconds) ?? Number.POSITIVE_INFINITY) <= limit
     ? { status: 200, body: 'replica\n' }
     : { status: 503, body: 'not replica\n' };

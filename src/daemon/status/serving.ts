@@ -49,7 +49,8 @@ export class ServingCache {
     const { at, value } = this.#last;
     const serving = await value;
     this.#isReadOnly = !serving.primary && serving.silent === undefined;
-    if (serving.silent !== 'slow') this.#primaryAt = serving.primary ? at : Number.NEGATIVE_INFINITY;
+    if (serving.silent !== 'slow')
+      this.#primaryAt = serving.primary && !serving.closed ? at : Number.NEGATIVE_INFINITY;
     const age = this.#clock.now().mono - at;
     return age > servingMaxAgeMs ? slow(`the service took ${Math.round(age)} ms to answer`) : serving;
   }

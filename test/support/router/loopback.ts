@@ -21,12 +21,13 @@ const ports = { server_port: 6306, agent_port: 6701 };
 
 export const startMember = async (n: number, role: 'primary' | 'replica' | 'none') => {
   const address = addressOf(n);
-  const state = { role, group: 'orders', admits: true, lagSeconds: 0 };
+  const state = { role, group: 'orders', admits: true, lagSeconds: 0, closed: false };
   const view: Partial<OwnView> = {
     serving: async () => ({
       primary: state.role === 'primary',
       replica: state.role === 'replica',
       lagSeconds: state.lagSeconds,
+      ...(state.closed && { closed: true }),
       because: '',
     }),
     admits: () => state.admits,
