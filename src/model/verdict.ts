@@ -80,8 +80,6 @@ export interface Serving {
   readonly staleSeconds?: number;
   /** The server has no free connection. MySQL's role is then taken from its agent's notes. */
   readonly full?: true;
-  /** The server has its role, but the cluster admits no application until a cutover. */
-  readonly closed?: true;
   /** The server could not be asked, or did not answer in time. */
   readonly silent?: 'down' | 'slow';
   readonly because: string;

@@ -80,8 +80,18 @@ export const withClient = async <T>(
 export const configOf = (endpoint: SqlEndpoint): ClientConfig =>
   'socket' in endpoint ? overSocket(endpoint) : overTcp(endpoint);
 
+/** The driver's types lack what it has for copy streams. */
+type CopyStream = Client['connection'] & { sendCopyFromChunk(chunk: Buffer): void; endCopyFrom(): void };
+
+const replyAsStandby = (stream: CopyStream, replies: readonly string[]): void =>
+  void stream.on('replicationStart', () => {
+    for (const reply of replies) stream.sendCopyFromChunk(Buffer.from(reply, 'hex'));
+    stream.endCopyFrom();
+  });
+
 const talk = (endpoint: SqlEndpoint, statements: readonly Text[], signal: AbortSignal) =>
   withClient({ ...configOf(endpoint), types: { getTypeParser: () => String } }, signal, async (client) => {
+    if ('replies' in endpoint) replyAsStandby(client.connection as CopyStream, endpoint.replies);
     const answers: (readonly Row[])[] = [];
     for (const statement of statements) answers.push(await rowsOf(client, statement));
     return answers;
