@@ -86,6 +86,7 @@ const drifting = new Set([
   'lagSeconds',
   'backlog',
   'dataBytes',
+  'slotPositions',
   'at',
   'watchedSince',
 ]);

@@ -19,6 +19,7 @@ import { watchPrimary } from './primary-watch.ts';
 import type { ReplicaWatchDeps } from './replica-watch.ts';
 import { watchReplicas } from './replica-watch.ts';
 import type { ConfigurationWatch } from './rollout/watch.ts';
+import { type ServerWatchDeps, watchServer } from './server-watch.ts';
 import type { VolumeWatch } from './volumes/watch.ts';
 
 type Loops = { readonly [name: string]: (signal: AbortSignal) => Promise<void> | undefined };
@@ -26,6 +27,7 @@ type Loops = { readonly [name: string]: (signal: AbortSignal) => Promise<void> |
 export interface LoopParts
   extends DepartureDeps,
     Pick<PrimaryWatchDeps, 'proofs'>,
+    Pick<ServerWatchDeps, 'service'>,
     Pick<ReplicaWatchDeps, 'peers' | 'serving'> {
   readonly log: Log;
   readonly agent: RunningAgent;
@@ -84,6 +86,7 @@ export const runLoops = async (
       events: (until) => parts.events.run(until),
       "the primary's silence": (until) => watchPrimary(parts, until),
       "the replicas' state": (until) => watchReplicas(parts, until),
+      "the server's state": (until) => watchServer(parts, until),
       "the server's disk": (until) => parts.disk.run(until),
       'the backlog': (until) => parts.backlog.run(until),
       'the stored configuration': (until) => parts.configured.run(until),

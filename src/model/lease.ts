@@ -37,6 +37,8 @@ export interface Fenceable {
     readonly signal: StopSignal;
     /** While all of these files exist, it is a standby already. */
     readonly unless: readonly string[];
+    /** Its processes that may wait for a client for ever, and are ended if they hold the shutdown up. */
+    readonly stragglers?: readonly number[];
   };
 }
 

@@ -9,6 +9,7 @@ import { backlogOf, goneMeanwhile, noCheckpoint } from '../../failover/switchove
 import { decideSwitchover } from '../../failover/switchover/decide.ts';
 import { answerTo, failureOf, progressOf } from '../../failover/switchover/progress.ts';
 import { type SwitchoverReport, switchoverReport } from '../../failover/switchover/report.ts';
+import { slotLossOf } from '../../failover/switchover/slots.ts';
 import { messageOf } from '../../lib/message.ts';
 import { again, poll } from '../../lib/poll.ts';
 import type { SwitchoverOrder } from '../../model/election.ts';
@@ -48,7 +49,7 @@ export const alreadyMoved: Objection = {
 interface SwitchoverFlags {
   readonly go: boolean;
   readonly force: boolean;
-  /** The writes may stall for as long as the successor needs to catch up. */
+  /** The writes may stall for as long as the successor needs to catch up, and slots that it lacks are given up. */
   readonly takesBacklog: boolean;
   /** Another host's writes stay where they are. */
   readonly onlyFromHere?: true;
@@ -151,7 +152,9 @@ export class Switchover implements SwitchoverControl {
     const { clock, inquirer, log } = this.#deps;
     if (!plan.checkpoints || inquirer === undefined) return undefined;
     const [{ mono }, done] = [clock.now(), inquirer.checkpoint(plan)];
-    if (await Promise.race([done, clock.sleep(briefMs)])) return undefined;
+    const isBrief = await Promise.race([done, clock.sleep(briefMs)]);
+    // A new slot's copy takes some seconds.
+    if (isBrief && (how.takesBacklog || this.#slotLoss(plan).length === 0)) return undefined;
     const refusal = this.#isUnderWay(how);
     if (refusal !== undefined) return switchoverReport(refusal);
     const begun = { plan, mono, checkpointSince: mono };
@@ -239,11 +242,18 @@ export class Switchover implements SwitchoverControl {
     return { facts, own, errant, ...(target === undefined ? {} : { target }) };
   }
 
-  /** The plan, unless a lock, a long statement or a backlog would stall the writes. */
+  #slotLoss(plan: SwitchoverPlan): readonly Objection[] {
+    const { facts, status: own } = this.#deps.agent;
+    return facts && own ? slotLossOf(plan, { facts, own }) : [];
+  }
+
+  /** The plan, unless it would lose a slot, or a lock, a long statement or a backlog would stall the writes. */
   async #unblocked(
     plan: SwitchoverPlan,
     { go, force, takesBacklog }: SwitchoverFlags,
   ): Promise<SwitchoverDecision> {
+    const slotLoss = this.#slotLoss(plan);
+    if (slotLoss.length > 0 && !takesBacklog) return { kind: 'refuse', reasons: slotLoss };
     const { blockers = [], behind = false } = (await this.#deps.inquirer?.ask(plan, go && force, go)) ?? {};
     const backlog = behind ? [backlogOf(plan)] : [];
     const reasons = [...(force && !go ? [] : blockers), ...(takesBacklog ? [] : backlog)];
@@ -251,7 +261,7 @@ export class Switchover implements SwitchoverControl {
     if (reasons.length > 0) return { kind: 'refuse', reasons };
     const warnings = [
       ...blockers.map(({ because }) => `${because}; that client is disconnected`),
-      ...backlog.map(({ because }) => because),
+      ...[...backlog, ...slotLoss].map(({ because }) => because),
     ];
     return { ...plan, sentences: [...warnings, ...plan.sentences] };
   }

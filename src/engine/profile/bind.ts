@@ -25,6 +25,7 @@ import type { RebuildView } from '../../model/rebuild.ts';
 import type { Published } from '../../model/report.ts';
 import type { Repository } from '../../model/repository.ts';
 import type { ServerDisk } from '../../model/server-disk.ts';
+import type { ServerWatch } from '../../model/server-watch.ts';
 import type { SqlClient } from '../../model/sql-client.ts';
 import type { FindErrant, SwitchoverPlan, TakeoverAnswer } from '../../model/switchover.ts';
 import type { Serving, Verdict } from '../../model/verdict.ts';
@@ -101,6 +102,8 @@ export interface BoundService {
   serverDisk?(facts: Facts): ServerDisk | undefined;
   /** Says how to ask the server for its backlog, and how to delay its commits. Undefined if the service has no primary. */
   flowControl?(facts: Facts): FlowControl | undefined;
+  /** Says what to ask the server between the cycles, if anything. */
+  watch?(facts: Facts): ServerWatch | undefined;
   /** Asks the server whether it is writable. Undefined if the service has no primary. */
   isWritable(ports: ServicePorts, ctx: CallContext): Promise<boolean | undefined>;
   /** Checks whether the arbiter has stopped listening. Undefined unless the service is an arbiter. */
@@ -178,6 +181,7 @@ const bindOperations = <Options, Observed>(
     serverToGuard: (facts, opened) =>
       profile.primary?.guard.serverToGuard(at(facts), facts, own(facts), opened),
     serverDisk: (facts) => profile.primary?.serverDisk(at(facts), facts, own(facts)),
+    watch: (facts) => profile.primary?.watch?.(at(facts), facts, own(facts)),
     flowControl: (facts) => profile.primary?.flowControl(at(facts), facts, own(facts)),
     drillSettings: (facts) => ({
       ...profile.primary?.drillSettings(at(facts), facts, own(facts)),

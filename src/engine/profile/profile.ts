@@ -27,6 +27,7 @@ import type { Repository } from '../../model/repository.ts';
 import type { SampleHost } from '../../model/sample-host.ts';
 import type { SecretBundle, Text } from '../../model/secret.ts';
 import type { ServerDisk } from '../../model/server-disk.ts';
+import type { ServerWatch } from '../../model/server-watch.ts';
 import type { SqlClient } from '../../model/sql-client.ts';
 import type { FindErrant, SwitchoverPlan, TakeoverAnswer } from '../../model/switchover.ts';
 import type { Serving, Verdict } from '../../model/verdict.ts';
@@ -154,6 +155,8 @@ export interface PrimaryOperations<Options, Observed> {
   readonly serverDisk: PureOperation<Options, Observed, ServerDisk>;
   /** Says how to ask the server for its backlog, and how to delay its commits. */
   readonly flowControl: PureOperation<Options, Observed, FlowControl>;
+  /** Says what to ask the server between the cycles. Another answer starts one. */
+  readonly watch?: PureOperation<Options, Observed, ServerWatch | undefined>;
   /** Decides whether an operator may promote this host's server now. Pure. */
   readonly decidePromotion: (
     input: ProfileInput<Options>,

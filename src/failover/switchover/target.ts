@@ -11,6 +11,7 @@ import type { Objection } from '../../model/switchover.ts';
 import { compareRanks, seriesOf } from '../election/candidates.ts';
 import { isLeaving, successorLagSeconds } from '../role/voters.ts';
 import { upgradeStatusReport } from '../upgrade/order.ts';
+import { slotsMissingAt } from './slots.ts';
 import { errantAt, publishedOf, type SwitchoverSnapshot, seenAt } from './snapshot.ts';
 
 /** A switchover must gain at least this much time, ms. */
@@ -37,6 +38,7 @@ const rankOf = (snapshot: SwitchoverSnapshot, voter: Voter): readonly number[] =
   const { wants = [], scheduled } = statuses.get(voter.instance)?.governor ?? {};
   return [
     Number(publishedOf(snapshot, voter.instance).lacks.length > 0),
+    slotsMissingAt(snapshot, writer.instance, voter.instance).length,
     -(statuses.get(voter.instance)?.notice?.time ?? Number.MAX_SAFE_INTEGER),
     Number(list?.balanced === true && (own?.launching === true || isNew)),
     // An instance refresh replaces the hosts from before its start.

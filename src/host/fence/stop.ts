@@ -5,7 +5,7 @@ import { again, poll } from '../../lib/poll.ts';
 import { hasEnded } from '../../model/units.ts';
 import type { Clock } from '../clock/port.ts';
 import type { Processes } from '../processes/port.ts';
-import { signalStart } from '../units/kill-start.ts';
+import { signalStart, terminateIn } from '../units/kill-start.ts';
 import type { Units } from '../units/port.ts';
 import type { FenceDriver } from './port.ts';
 
@@ -16,6 +16,8 @@ interface Ports {
 }
 
 const pollMs = 25;
+/** How long stragglers get to end by themselves, ms. */
+const stragglerMs = 1_000;
 
 const allExist = (paths: readonly string[]): Promise<boolean> =>
   Promise.all(paths.map((path) => access(path))).then(
@@ -37,8 +39,11 @@ export const withStopFence = (other: FenceDriver, { clock, units, processes }: P
     wasOpen();
     const argv = ['systemctl', 'kill', '--kill-who=main', `--signal=${stop.signal}`, '--', unit];
     if (!isSent) await processes.run(argv, {}, left());
+    const graceEnd = clock.now().mono + stragglerMs;
     await poll({ everyMs: pollMs, clock }, async () => {
       if (await isOver()) return undefined;
+      // Again and again: after the first signal, a process may block on its last message to the client.
+      if (stop.stragglers && clock.now().mono >= graceEnd) terminateIn(unit, stop.stragglers);
       if (left().deadlineMs <= 0) throw new Error('it has not stopped in time');
       return again;
     });

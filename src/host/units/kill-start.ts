@@ -49,6 +49,11 @@ export const killStart = (unit: string, invocation: string, root = ''): boolean 
   return pids.map((pid) => orNothing(() => process.kill(pid, 'SIGKILL'))).includes(true);
 };
 
+/** Sends SIGTERM to those of the processes that still belong to the unit. */
+export const terminateIn = (unit: string, pids: readonly number[]): void => {
+  for (const pid of processesOf(unit)) if (pids.includes(pid)) orNothing(() => process.kill(pid, 'SIGTERM'));
+};
+
 /** The 22nd field. The second is the program's name, which may have spaces. */
 const startTimeOf = (pid: number, root: string): number => {
   const stat = orNothing(() => readFileSync(`${root}/proc/${pid}/stat`, 'utf8')) ?? '';

@@ -8,6 +8,7 @@ import type { MemberList } from '../../../model/membership.ts';
 import type { DesiredStage } from '../../../model/want.ts';
 import { sideStage } from '../../common/desired-stage.ts';
 import { evenFull, evenPaused } from '../../common/wants.ts';
+import { holdSlot, isReceiverSlot } from '../slots/names.ts';
 import { standbyName } from './connection.ts';
 import { earlier, parseLsn, sharedWith, showLsn, tipOf } from './position.ts';
 import type { Present } from './present.ts';
@@ -28,7 +29,10 @@ const statementsOf = ({ input, facts, server, role }: Present, members: MemberLi
     ({ id, lifecycle }) =>
       id !== role.self.instance && ['joining', 'active', 'standby', 'leaving', 'unknown'].includes(lifecycle),
   );
-  const unused = server.slots.filter(({ name }) => !others.some(({ id }) => standbyName(id) === name));
+  const unused = server.slots.filter(
+    ({ name }) =>
+      name !== holdSlot && !isReceiverSlot(name) && !others.some(({ id }) => standbyName(id) === name),
+  );
   const drop = (name: string): string => `SELECT pg_drop_replication_slot('${name}')`;
   const forMember = (id: string): readonly string[] => {
     const [name, report] = [standbyName(id), reportBy(input, facts, id)];

@@ -11,6 +11,7 @@ import { signalledNote } from '../notes.ts';
 import { defaultsOf } from '../observed.ts';
 import { placesOf } from '../places.ts';
 import { asked, line } from '../settings.ts';
+import { copyingFrom, endWorker } from '../slots/settings.ts';
 import { isTuned, tunedWalSize } from '../tuning.ts';
 import { conninfoOf, standbyName } from './connection.ts';
 import { memberPlacesOf } from './places.ts';
@@ -41,12 +42,22 @@ export const quorumNames = ({ input, facts }: Pick<Pass, 'input' | 'facts'>): st
   return `ANY ${activeEpoch(facts)?.lossless?.acks ?? 1} (${names.join(', ') || `"${noStandby}"`})`;
 };
 
+/** A sender keeps its slot busy, so it must end as soon as a receiver that is cut off gives up. */
+const slotOptions = '-ctcp_user_timeout=3000 -ctcp_keepalives_idle=1 -ctcp_keepalives_interval=1';
+
 /** A receiver that gives up soon lets its agent vote. The sender's limit bounds the primary's shutdown. */
-export const receivingFrom = ({ input, facts, observed }: Pass, address: string): Values => ({
-  primary_conninfo: `${conninfoOf(input, facts, observed, address)} application_name=${standbyName(lastKnown(facts.identity)?.value.instance ?? '')} options=-cwal_sender_timeout=15s`,
-  wal_receiver_timeout: '3s',
-  wal_retrieve_retry_interval: '250ms',
-});
+export const receivingFrom = (pass: Pass, address: string): Values => {
+  const { input, facts, observed } = pass;
+  const copying = copyingFrom(pass, address);
+  const limit = '-cwal_sender_timeout=15s';
+  const options = copying ? `'${limit} ${slotOptions}' dbname=postgres` : limit;
+  return {
+    primary_conninfo: `${conninfoOf(input, facts, observed, address)} application_name=${standbyName(lastKnown(facts.identity)?.value.instance ?? '')} options=${options}`,
+    wal_receiver_timeout: '3s',
+    wal_retrieve_retry_interval: '250ms',
+    ...copying,
+  };
+};
 
 /** No query on the standby may hold up the replay. */
 export const draining: Values = {
@@ -100,5 +111,7 @@ export const settingSteps = (pass: Pass, values: Values, because: string): reado
     .filter((name) => roleSettings.includes(name) || Object.hasOwn(values, name))
     .map((name) => `ALTER SYSTEM RESET ${name}`);
   if (server.roleLoaded === fingerprint && writing.length + resets.length === 0) return [];
-  return [...writing, sqlStep(pass, 'reload', [...resets, 'SELECT pg_reload_conf()'], because)];
+  // A worker that waits for a lost primary sees no reload, and the promotion would wait for it.
+  const ending = server.slotState.receivesBySlot && !values['sync_replication_slots'] ? [endWorker] : [];
+  return [...writing, sqlStep(pass, 'reload', [...resets, 'SELECT pg_reload_conf()', ...ending], because)];
 };

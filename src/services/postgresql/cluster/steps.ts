@@ -5,7 +5,7 @@ import type { Fenceable } from '../../../model/lease.ts';
 import { defaultTerms } from '../../../model/lease.ts';
 import type { NoteWrites } from '../../../model/note.ts';
 import type { Text } from '../../../model/secret.ts';
-import type { StepKinds } from '../../../model/step.ts';
+import type { SqlTarget, StepKinds } from '../../../model/step.ts';
 import type { DoWant, WaitWant } from '../../../model/want.ts';
 import { note, write } from '../../common/desired-steps.ts';
 import { waitFor } from '../../common/wants.ts';
@@ -14,6 +14,7 @@ import type { Input } from '../options.ts';
 import { account, placesOf } from '../places.ts';
 import type { MemberFile } from './observed.ts';
 import { memberPlacesOf } from './places.ts';
+import { serverOf } from './reports.ts';
 
 /** One pass of one stage. */
 export interface Pass {
@@ -28,13 +29,16 @@ export const sqlStep = (
   subject: string,
   statements: readonly (string | Text)[],
   because: string,
-  limits: Pick<StepKinds['sql.run'], 'notAfter' | 'attemptMs'> = {},
+  {
+    replies,
+    ...limits
+  }: Pick<StepKinds['sql.run'], 'notAfter' | 'attemptMs'> & Pick<SqlTarget, 'replies'> = {},
 ): DoWant => ({
   kind: 'do',
   step: {
     id: `${stage}/sql.run/${subject}`,
     kind: 'sql.run',
-    target: memberPlacesOf(input).target,
+    target: { ...memberPlacesOf(input).target, ...(replies && { replies }) },
     statements: statements.map((one) => (typeof one === 'string' ? [one] : one)),
     because,
     ...limits,
@@ -61,18 +65,26 @@ export const untilServer = ({ input }: Pass, until: string, because: string): Wa
   waitFor('local', until, [placesOf(input).unit], because);
 
 /** SIGINT is the fast shutdown. It ends all sessions at once, and answers no commit that waits. */
-export const fencingOf = (input: Input): Omit<Fenceable, 'start'> => {
+export const fencingOf = (input: Input, stragglers: readonly number[] = []): Omit<Fenceable, 'start'> => {
   const [{ unit, data }, { target, unpromoted }] = [placesOf(input), memberPlacesOf(input)];
   return {
     unit,
     socket: target.socket,
     closing: [],
-    stop: { signal: 'SIGINT', unless: [unpromoted, `${data}/standby.signal`] },
+    stop: {
+      signal: 'SIGINT',
+      unless: [unpromoted, `${data}/standby.signal`],
+      ...(stragglers.length > 0 && { stragglers }),
+    },
   };
 };
 
+/** A shutdown waits until their consumers have confirmed everything. */
+const logicalSenders = (observed: Observed): readonly number[] =>
+  (serverOf(observed)?.slotState.all ?? []).flatMap(({ isLogical, pid }) => (isLogical && pid ? [pid] : []));
+
 export const fenceStep = (
-  { stage, input }: Pass,
+  { stage, input, observed }: Pass,
   start: string,
   because: string,
   withinMs = defaultTerms.closeMs,
@@ -81,7 +93,7 @@ export const fenceStep = (
   step: {
     id: `${stage}/server.close/${start}`,
     kind: 'server.close',
-    ...fencingOf(input),
+    ...fencingOf(input, logicalSenders(observed)),
     start,
     withinMs,
     because,

@@ -1,0 +1,7 @@
+/** A query for what a server's clients or its own workers change, and what cannot wait for the next cycle. */
+import type { SqlTarget } from './step.ts';
+
+export interface ServerWatch {
+  readonly target: SqlTarget;
+  readonly query: string;
+}

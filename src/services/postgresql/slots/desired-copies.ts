@@ -1,0 +1,71 @@
+/**
+ * Stage `<service>/slot-copies`: clears the way for PostgreSQL to copy the primary's failover slots. By itself it copies a slot only
+ * once the consumer has passed the oldest position that a slot of the standby keeps, and a consumer that is away never does. Pure.
+ */
+import { isMoving } from '../../../failover/election/outage.ts';
+import type { DoWant } from '../../../model/want.ts';
+import { earlier, parseLsn, showLsn, tipOf } from '../cluster/position.ts';
+import { type Pass, sqlStep } from '../cluster/steps.ts';
+import { dropIfIdle, holdSlot, slotNamed } from './names.ts';
+import { offerTo, type Seen, slotsInTheWay, usableSlots } from './report.ts';
+import { endWorker } from './settings.ts';
+
+type Context = Seen & Pass;
+
+const hex = (value: bigint | number, bytes: number): string => value.toString(16).padStart(2 * bytes, '0');
+
+/** A "standby status update" and a "hot standby feedback" of the replication protocol. No function moves a slot back. */
+const repliesFor = (flushed: bigint, catalogXmin: number): readonly string[] => [
+  `72${hex(flushed, 8).repeat(3)}${hex(0, 9)}`,
+  `68${hex(0, 16)}${hex(catalogXmin % 2 ** 32, 4)}${hex(Math.floor(catalogXmin / 2 ** 32), 4)}`,
+];
+
+/** The catalog rows are still here, because the primary's slots have kept them there. */
+const holdWants = (context: Context): readonly DoWant[] => {
+  const { slotState, oldestWal, executed } = context.server;
+  const { recentXid } = slotState;
+  const hold = slotNamed(slotState, holdSlot);
+  const missing = (offerTo(context)?.slotPositions ?? []).filter(
+    ({ name }) => !usableSlots(context).some((slot) => slot.name === name),
+  );
+  if (missing.length === 0 || !slotState.canSync)
+    return hold ? [sqlStep(context, 'release', [dropIfIdle(holdSlot)], 'no slot is left to copy')] : [];
+  const needed = missing.map((slot) => parseLsn(slot.from)).reduce(earlier);
+  const from = needed - oldestWal > 0n ? needed : oldestWal;
+  const held = hold?.from ? parseLsn(hold.from) : undefined;
+  if (held === from) return [];
+  // The server ignores a transaction that it has yet to replay.
+  const catalogXmin = recentXid + Math.min(0, ...missing.map((slot) => (slot.catalogXmin - recentXid) | 0));
+  const statements = [
+    dropIfIdle(holdSlot),
+    `SELECT pg_create_physical_replication_slot('${holdSlot}')`,
+    `START_REPLICATION SLOT ${holdSlot} PHYSICAL ${showLsn(tipOf(executed)?.end ?? from)}`,
+    // The worker's unfinished copies end with it, and a reload ends its sleep.
+    ...(held === undefined || from < held
+      ? [
+          `${endWorker} AND pid IN (SELECT active_pid FROM pg_replication_slots WHERE temporary)`,
+          'SELECT pg_reload_conf()',
+        ]
+      : []),
+  ];
+  const because = `this replica needs a copy of ${missing.map(({ name }) => name).join(', ')}`;
+  return [sqlStep(context, 'hold', statements, because, { replies: repliesFor(from, catalogXmin) })];
+};
+
+export const copyWants = (context: Context): readonly DoWant[] => {
+  const { facts, server } = context;
+  if (isMoving(facts)) return [];
+  const isFollowing = server.streams && server.source === offerTo(context)?.address;
+  const dropping = (isFollowing ? slotsInTheWay(context) : []).map(({ name }) =>
+    sqlStep(
+      context,
+      `drop-${name}`,
+      [
+        `SELECT pg_terminate_backend(active_pid, 1000) FROM pg_replication_slots WHERE slot_name = '${name}'`,
+        dropIfIdle(name),
+      ],
+      `a copy of the primary's slot ${name} replaces this server's own`,
+    ),
+  );
+  return [...holdWants(context), ...dropping];
+};
