@@ -10,6 +10,7 @@ import { agent, sentenceOf, until, untilAnswered, untilConverged, writableHostsO
 import { topEpoch } from '../cluster/record.ts';
 import { streamsFrom, untilTopologyIs } from '../cluster/standing.ts';
 import { driverOf } from '../database/index.ts';
+import { type Consumer, untilSlotOn } from './consumer.ts';
 import { mustCommit } from './expectation.ts';
 import type { Fault } from './fault-kinds.ts';
 
@@ -131,6 +132,12 @@ const withoutVanished = (seen: Seen): Seen => {
   return { ...seen, books: { ...seen.books, vanished: { ...vanished, ofOld: [] } } };
 };
 
+interface Setting {
+  readonly kinds: Kinds;
+  readonly byAgents: boolean;
+  readonly consumer?: Consumer | undefined;
+}
+
 export interface Round {
   readonly what: string;
   readonly isSingle: boolean;
@@ -147,7 +154,7 @@ export interface Round {
 export const playRound = async (
   cluster: Cluster,
   chance: Chance,
-  { kinds, byAgents }: { readonly kinds: Kinds; readonly byAgents: boolean },
+  { kinds, byAgents, consumer }: Setting,
   number: number,
 ): Promise<Round> => {
   const { hosts, aws } = cluster;
@@ -199,6 +206,10 @@ export const playRound = async (
     driverOf(load.writer).name === 'postgresql' && strikes.some(({ fault }) => fault.showsWaitingCommits);
   const broken = faultsOf(mayVanish ? withoutVanished(seen) : seen);
   if (broken.length > 0) throw new Error(broken.join('; '));
+  if (consumer) {
+    await consumer.judge(seen.writer, seen.rows);
+    await untilSlotOn(hosts);
+  }
   await untilConverged(hosts, repairMs);
   await untilAnswered(seen.writer, ['status'], 0, 'would be survived.', repairMs);
   if (!byAgents) await untilTopologyIs(cluster, seen.writer);

@@ -4,6 +4,7 @@
  * of each round has TEXT in its name. Half of the rounds have a standing trouble instead of a second fault; with `--standing` all have
  * one with TEXT in its name, or `any`.
  * No round begins after `--minutes`, or after SIGTERM. Backups run meanwhile, and the ledger also checks restores at the end.
+ * On PostgreSQL, the consumer of a logical slot checks each round too.
  */
 import { chanceOf } from '../../test/support/failover/model/chance.ts';
 import { mountWithoutBarriers } from '../bed/volume.ts';
@@ -11,6 +12,7 @@ import { machineLine } from '../bench/machine.ts';
 import { layCluster } from '../cluster/cluster.ts';
 import { attachDataDisks } from '../cluster/data-disks.ts';
 import { sharedDisk } from '../cluster/shared-disk.ts';
+import { type Consumer, startConsumer, untilSlotOn, withLogicalWal } from './consumer.ts';
 import { type Fault, faults } from './fault-kinds.ts';
 import { playRound, type Round } from './fault-round.ts';
 import { optionsOf, sharedUsage, untilClusterReady, yamlOf } from './options.ts';
@@ -85,13 +87,14 @@ export const playFaults = async (args: readonly string[]): Promise<boolean> => {
   const disk = sharedDisk(backupTarget);
   const cluster = await layCluster({
     name: `soak-faults-${process.pid}`,
-    yaml: withBackups(yamlOf(options)).replace('expected: 3', `expected: ${options.hosts}`),
+    yaml: withBackups(withLogicalWal(yamlOf(options))).replace('expected: 3', `expected: ${options.hosts}`),
     size: Number(options.hosts),
     // A restored server runs beside the live one.
     memoryMb: 2048,
     server: options.server,
   });
   const [chance, rounds] = [chanceOf(seed), [] as Round[]];
+  let consumer: Consumer | undefined;
   try {
     for (const host of cluster.hosts) {
       await attachDataDisks(host);
@@ -100,11 +103,16 @@ export const playFaults = async (args: readonly string[]): Promise<boolean> => {
     await cluster.bed.bootAll();
     await untilClusterReady(cluster, options);
     await backUp(cluster);
+    if (options.server === 'postgresql') {
+      consumer = await startConsumer(cluster);
+      await untilSlotOn(cluster.hosts);
+    }
     process.once('SIGTERM', () => {
       end = 0;
     });
-    do rounds.push(await playRound(cluster, chance, { kinds, byAgents }, rounds.length + 1));
+    do rounds.push(await playRound(cluster, chance, { kinds, byAgents, consumer }, rounds.length + 1));
     while (rounds.length < count && Date.now() < end);
+    if (consumer) console.log(`The consumer got all ${consumer.numbers().size} rows, and no other.`);
     await checkRestores(
       cluster,
       rounds.flatMap(({ rows }) => rows),
@@ -116,6 +124,7 @@ export const playFaults = async (args: readonly string[]): Promise<boolean> => {
     return false;
   } finally {
     console.log(`\n${tableOf(rounds)}\n\n${tallyOf(rounds)}`);
+    await consumer?.stop();
     await disk.remove();
     await cluster.down();
   }
