@@ -3,11 +3,13 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type Cluster, hurried, layCluster, postgresqlYaml } from '../../../lab/cluster/cluster.ts';
 import { updatablePostgresqlImage } from '../../../lab/cluster/images.ts';
-import { fillsOf, rolesOf, underLoad } from '../../support/postgresql/cluster.ts';
+import { sql } from '../../../lab/cluster/look.ts';
+import { withLogicalWal } from '../../../lab/soak/consumer.ts';
+import { fillsOf, patiently, rolesOf, succeeds, underLoad } from '../../support/postgresql/cluster.ts';
 
 let cluster: Cluster;
 
-const yaml = hurried(postgresqlYaml, 'cycle: 4s', 'restart_interval: 2s').replace(
+const yaml = hurried(withLogicalWal(postgresqlYaml), 'cycle: 4s', 'restart_interval: 2s').replace(
   'expected: 3',
   'expected: 5',
 );
@@ -53,4 +55,22 @@ it('takes writes without two replicas', async () => {
     await load.untilAcknowledged(Date.now() + 8_000, [primary]);
     await Promise.all([one.boot(), two.boot()]);
   });
+});
+
+it('switches over without a kill while the socket of a stalled consumer is full', async () => {
+  const [old] = await rolesOf(cluster.hosts);
+  const consumer = 'pg_recvlogical -d postgres --slot=cdc --create-slot --start --file=/tmp/changes'.split(
+    ' ',
+  );
+  const patience = '--setenv=PGOPTIONS=-cwal_sender_timeout=0';
+  await old.run(['systemd-run', '--unit=consumer', '--uid=postgres', patience, ...consumer]);
+  const waits = () =>
+    sql(old, "SELECT wait_event FROM pg_stat_activity WHERE application_name = 'pg_recvlogical'");
+  await expect.poll(waits, patiently).toBe('WalSenderWaitForWAL');
+  await old.run(['systemctl', 'kill', '-s', 'STOP', 'consumer']);
+  await sql(old, "CREATE TABLE unread AS SELECT repeat('x', 100000) FROM generate_series(1, 100)");
+  await expect.poll(waits, patiently).toBe('WalSenderWriteData');
+  const before = (await old.journal('hostkeel-db.service')).length;
+  await succeeds(old, 'switchover', '--yes');
+  expect((await old.journal('hostkeel-db.service')).slice(before)).toContain('database system is shut down');
 });

@@ -101,7 +101,8 @@ it('replaces a frozen primary, for which the workers of the replicas wait', () =
   consumed(async (load, [primary, ...replicas]) => {
     await primary.freeze();
     await load.untilAcknowledged(Date.now(), replicas);
-    await primary.thaw();
+    await primary.pullPlug();
+    await primary.boot();
   }));
 
 it('keeps the slot through a restart of the primary', () =>

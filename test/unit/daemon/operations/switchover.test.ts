@@ -88,6 +88,15 @@ describe('a switchover to a replica with a backlog', () => {
   });
 });
 
+it('a switchover goes to the replica with a copy of the slot, and to another only by force', async () => {
+  const { switchover, world } = setUp();
+  const has = { server: { failoverSlots: ['cdc'] } };
+  world.given = { told: { 'i-1': has, 'i-3': has } };
+  expect(await switchover.ask(undefined, false)).toMatchObject({ decision: 'plan', to: place('i-3') });
+  expect(await switchover.ask('i-2', true)).toMatchObject({ decision: 'refuse' });
+  expect((await switchover.ask('i-2', false, true)).sentences[0]).toContain('slot cdc');
+});
+
 describe('a switchover', () => {
   it('for a host that leaves does not move the writes of its successor', async () => {
     const { switchover, asked, world } = setUp();

@@ -73,6 +73,16 @@ it('a voter whose disk is nearly full lets one with room go first', () => {
   expect(decideElection(...onOther, entry, top)).toMatchObject({ kind: 'create' });
 });
 
+it('a voter without the copy of a slot lets one with it go first', () => {
+  const since = by.now.mono;
+  const outage = { epoch: 1, since, cause: 'down', causeSince: since, votedAt: since } as const;
+  const input = { election: { elects: 'first', hearsPrimary: true, hasSeenPrimary: true, outage } } as const;
+  const copy = { failoverSlots: ['cdc'] };
+  const peers = [told('i-3', 'a', witness('a'), copy, { ballot: { lost: 1 } })];
+  const decided = (local = {}) => decideElection(...losslessCase({ peers, local, input }), entry, top);
+  expect([decided(), decided(copy)]).toMatchObject([{ kind: 'wait' }, { kind: 'create' }]);
+});
+
 it('a primary that is lost during a switchover is succeeded by the named host', () => {
   const since = by.now.mono;
   const outage = { epoch: 1, since, cause: 'hung', causeSince: since, votedAt: since } as const;
