@@ -43,6 +43,8 @@ export const untilSlotOn = (hosts: readonly Host[], slot = consumerSlot): Promis
   );
 };
 
+const without = (all: Iterable<number>, some: ReadonlySet<number>) => [...all].filter((n) => !some.has(n));
+
 /** Before the first row. It creates the slot once, so a lost one stays lost. */
 export const startConsumer = async ({ bed, hosts }: Cluster): Promise<Consumer> => {
   const top = mkdtempSync(join(tmpdir(), 'hostkeel-consumer-'));
@@ -80,7 +82,7 @@ export const startConsumer = async ({ bed, hosts }: Cluster): Promise<Consumer> 
         ?.map(Number),
     );
   const untilHas: Consumer['untilHas'] = (wanted) => {
-    const missing = () => [...new Set(wanted).difference(numbers())];
+    const missing = () => without(wanted, numbers());
     return until(
       'the consumer has every row',
       async () => missing().length === 0,
@@ -101,7 +103,7 @@ export const startConsumer = async ({ bed, hosts }: Cluster): Promise<Consumer> 
     },
     judge: async (primary, rows) => {
       await untilHas([...(await numbersOn(primary)), ...rows.filter(isAcknowledged).map(({ n }) => n)]);
-      const takenBack = [...numbers().difference(await numbersOn(primary))];
+      const takenBack = without(numbers(), await numbersOn(primary));
       if (takenBack.length > 0)
         throw new Error(`the consumer got rows that the primary lacks: ${takenBack.join(', ')}`);
     },
