@@ -21,6 +21,7 @@ import { memory } from './parts/memory.ts';
 import { baking, packaged } from './parts/packaged.ts';
 import { patroni } from './parts/patroni.ts';
 import { planning } from './parts/plan.ts';
+import { pooler } from './parts/pooler.ts';
 import { pools } from './parts/pools.ts';
 import { pulsar } from './parts/pulsar.ts';
 import { pulsarStart } from './parts/pulsar-start.ts';
@@ -64,6 +65,7 @@ const parts: readonly Part[] = [
   ...saturation,
   router,
   pools,
+  pooler,
   failover,
 ];
 

@@ -15,6 +15,8 @@ export interface PoolPlan {
     readonly port: number;
     readonly user: string;
     readonly password: string;
+    readonly database?: string;
+    readonly ssl?: { readonly ca: string; readonly host: string };
   };
   /** Has the column `n`. */
   readonly table: string;
@@ -34,6 +36,8 @@ export interface Requests {
   readonly failed: { readonly n: number; readonly code: string }[];
   /** The longest time between two acknowledged requests, ms. */
   gapMs: number;
+  /** PostgreSQL's connections that broke, idle ones too. */
+  dropped?: number;
 }
 
 interface Borrowed {
@@ -41,7 +45,7 @@ interface Borrowed {
   giveBack(isBroken: boolean): void;
 }
 
-const poolOf = ({ driver, login, workers }: PoolPlan) => {
+const poolOf = ({ driver, login, workers }: PoolPlan, onDropped: () => void) => {
   if (driver === 'mysql') {
     const pool = mysql2.createPool({ ...login, connectionLimit: workers, connectTimeout: 120_000 });
     const borrow = async (): Promise<Borrowed> => {
@@ -53,8 +57,8 @@ const poolOf = ({ driver, login, workers }: PoolPlan) => {
     };
     return { borrow, end: () => pool.end() };
   }
-  const pool = new pg.Pool({ ...login, database: 'postgres', max: workers });
-  pool.on('error', () => undefined).on('connect', (one) => one.on('error', () => undefined));
+  const pool = new pg.Pool({ database: 'postgres', ...login, max: workers });
+  pool.on('error', () => undefined).on('connect', (one) => one.on('error', onDropped));
   const borrow = async (): Promise<Borrowed> => {
     const one = await pool.connect();
     return { query: (text) => one.query(text), giveBack: (isBroken) => one.release(isBroken) };
@@ -63,7 +67,9 @@ const poolOf = ({ driver, login, workers }: PoolPlan) => {
 };
 
 export const startRequests = (plan: PoolPlan) => {
-  const pool = poolOf(plan);
+  const pool = poolOf(plan, () => {
+    seen.dropped = (seen.dropped ?? 0) + 1;
+  });
   const seen: Requests = { acknowledged: [], failed: [], gapMs: 0 };
   let next = plan.first;
   let isOver = false;

@@ -117,3 +117,16 @@ export const updatablePostgresqlImage = async (): Promise<Image> =>
     await withAgent(await postgresql15Packages()),
     await securityUpdates(['postgresql-15', 'postgresql-client-15', 'libpq5']),
   );
+
+/** PostgreSQL's on Debian 13, whose agent can install PgBouncer from a repository. */
+export const poolerImage = async (): Promise<Image> =>
+  withRepository(
+    await postgresqlClusterImage(),
+    await packageFiles(await postgresqlPackages(), ['pgbouncer']),
+  );
+
+/** The same on Debian 12, whose PgBouncer carries no prepared statements. */
+export const olderPoolerImage = async (): Promise<Image> => {
+  const packages = await postgresql15Packages();
+  return withRepository(await withAgent(packages), await packageFiles(packages, ['pgbouncer']));
+};

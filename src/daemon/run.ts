@@ -12,6 +12,7 @@ import type { JournaledEvent } from '../failover/hooks/inbox/journal.ts';
 import { InboxWatch } from '../failover/hooks/inbox/watch.ts';
 import type { Clock } from '../host/clock/port.ts';
 import { Wakeups } from '../host/clock/wakeups.ts';
+import type { Poolers } from '../host/sessions/poolers.ts';
 import type { StateHolder } from '../host/state/holder.ts';
 import type { DiskActivity } from '../host/volumes/port.ts';
 import type { Paths } from '../model/config.ts';
@@ -71,6 +72,7 @@ export interface DaemonDeps extends Pick<LoopParts, 'assemble'>, Pick<Configurat
   readonly state: StateHolder;
   readonly own: OwnFactsSource;
   readonly service: ServicePorts;
+  readonly poolers?: Poolers;
   readonly roles: ClusterPausesDeps['roles'];
   readonly departs: DepartureDeps['departs'];
   readonly notice: NoticesDeps['notice'];

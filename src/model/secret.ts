@@ -58,6 +58,8 @@ const encoders = {
     value.replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('\n', '\\n').replaceAll('\t', '\\t'),
   /** Between the double quotes of a value in a systemd EnvironmentFile=. */
   environment: (value: string): string => value.replaceAll(/[\\"$`]/g, '\\$&'),
+  /** Between the double quotes of PgBouncer's list of users. */
+  userlist: (value: string): string => value.replaceAll('"', '""'),
   /** As the user or the password of a URL. */
   url: (value: string): string => encodeURIComponent(value.toWellFormed()),
 } as const;

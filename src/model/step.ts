@@ -159,6 +159,8 @@ export interface StepKinds {
     readonly afterMs?: number;
     /** The step succeeds even if sessions remain. */
     readonly attempt?: true;
+    /** It only lets the poolers leave, and closes no session. */
+    readonly onlyPoolers?: true;
   };
   'api.call': {
     readonly method: 'GET' | 'POST' | 'PUT';

@@ -1,11 +1,11 @@
 /** PostgreSQL under the agents against PostgreSQL under Patroni, in turn on the same three hosts. */
-import { step, withAgent } from '../../bed/index.ts';
+import { withAgent } from '../../bed/index.ts';
 import { must } from '../../bed/run.ts';
 import { type Cluster, layCluster } from '../../cluster/cluster.ts';
 import { postgresqlPackages } from '../../cluster/images.ts';
 import { median } from '../measure.ts';
 import type { Budget, Options, Part, Result } from '../part.ts';
-import { agents, type Manager } from '../postgresql/manager.ts';
+import { agents, bootUnder, type Manager } from '../postgresql/manager.ts';
 import { patroniDefaults, patroniShortest, withPatroni } from '../postgresql/patroni.ts';
 import { burstSeconds, crowds, events, measureRound, type Round } from '../postgresql/round.ts';
 import { spreadCells } from '../spread.ts';
@@ -18,17 +18,10 @@ type Measured = readonly (readonly Round[])[];
 
 /** The hosts are off before and after. */
 const roundsOf = async (cluster: Cluster, manager: Manager, count: number): Promise<readonly Round[]> => {
-  const { hosts, bed } = cluster;
-  for (const host of hosts) {
-    for (const unit of managers.flatMap(({ units }) => units)) await host.disable(unit);
-    for (const unit of manager.units) await host.enable(unit);
-    await manager.configure?.(host, hosts);
-  }
-  await bed.bootAll();
-  await step(`${manager.name}: a cluster of three`, () => manager.untilReady(cluster));
+  await bootUnder(cluster, manager, managers);
   const rounds: Round[] = [];
   while (rounds.length < count) rounds.push(await measureRound(cluster, manager));
-  await Promise.all(hosts.map((host) => host.pullPlug()));
+  await Promise.all(cluster.hosts.map((host) => host.pullPlug()));
   return rounds;
 };
 

@@ -1,5 +1,5 @@
 /** What makes a PostgreSQL cluster of three hosts, as the bench drives it. */
-import type { Host } from '../../bed/index.ts';
+import { type Host, step } from '../../bed/index.ts';
 import { type Cluster, idOf } from '../../cluster/cluster.ts';
 import { untilReady } from '../parts/gaps.ts';
 
@@ -22,4 +22,20 @@ export const agents: Manager = {
   untilReady: (cluster) => untilReady(cluster, true),
   switchover: (primary, to) => primary.run(['agent', 'switchover', '--yes', '--to', idOf(to)]),
   copyCommand: () => ['agent', 'rebuild', '--anyway', '--discard', '--yes'],
+};
+
+/** Boots the cluster's hosts with one of the `managers`, and waits until it is ready. */
+export const bootUnder = async (
+  cluster: Cluster,
+  manager: Manager,
+  managers: readonly Manager[],
+): Promise<void> => {
+  const { hosts } = cluster;
+  for (const host of hosts) {
+    for (const unit of managers.flatMap(({ units }) => units)) await host.disable(unit);
+    for (const unit of manager.units) await host.enable(unit);
+    await manager.configure?.(host, hosts);
+  }
+  await Promise.all(hosts.map((host) => host.boot()));
+  await step(`${manager.name}: a cluster of three`, () => manager.untilReady(cluster));
 };

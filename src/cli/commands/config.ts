@@ -35,7 +35,17 @@ const validate = async (ctx: CommandContext): Promise<Exit> => {
   try {
     const { config, files, references, rendered, warnings } = await loadConfig(ctx.paths.config, profiles);
     const services = Object.keys(config.services);
-    const report = configValid({ files, services, references, rendered, warnings: warnings.map(finding) });
+    const { hostAdvice } = await import('../../services/host-advice.ts');
+    const here = await hostAdvice(config, async () =>
+      (await import('../../engine/wiring/adapters.ts')).createAdapters(ctx.paths, ctx.env),
+    );
+    const report = configValid({
+      files,
+      services,
+      references,
+      rendered,
+      warnings: [...warnings, ...here].map(finding),
+    });
     emit(ctx, report, () => configValidText(report));
     return 'ok';
   } catch (error) {

@@ -75,6 +75,7 @@ const act = async (ctx: CommandContext, log: Log): Promise<void> => {
         state,
         own,
         service: adapters,
+        poolers: opened.poolers,
         roles: () => agent.assembled && writingOf(agent.assembled),
         departs: async (limits) => agent.assembled?.ports.cloud.departs(limits) ?? false,
         notice: async (limits) => agent.assembled?.ports.cloud.notice(limits),

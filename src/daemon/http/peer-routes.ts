@@ -11,14 +11,14 @@ const ready = (view: OwnView): Answer =>
 
 /** Wraps a route so that it answers 503 if the query names a different cluster or group. `standby` is a second group. */
 const forOwnCluster =
-  (view: OwnView, route: (view: OwnView, query: URLSearchParams) => Promise<Answer>) =>
-  ({ query }: RouteRequest): Answer | Promise<Answer> => {
+  (view: OwnView, route: (view: OwnView, query: URLSearchParams, from?: string) => Promise<Answer>) =>
+  ({ query, from }: RouteRequest): Answer | Promise<Answer> => {
     const other = (['cluster', 'group'] as const).find(
       (key) => query.has(key) && query.get(key) !== view.belongsTo?.()[key],
     );
     const isStandby = query.get('standby') === view.belongsTo?.().group;
     return other === undefined || isStandby
-      ? route(view, query)
+      ? route(view, query, from)
       : { status: 503, body: `not of that ${other}\n` };
   };
 
@@ -31,10 +31,14 @@ const takesClients = async (view: OwnView, query: URLSearchParams): Promise<bool
 };
 
 /** A primary whose commits hang keeps its 200: it still answers reads, and no other host could take its clients. */
-const primary = async (view: OwnView, query: URLSearchParams): Promise<Answer> =>
-  (await takesClients(view, query))
+const primary = async (view: OwnView, query: URLSearchParams, from?: string): Promise<Answer> => {
+  const [takes, pooler] = [await takesClients(view, query), query.get('pooler')];
+  if (pooler !== null)
+    view.heardPooler?.(`${from} ${pooler.slice(0, 21)}`, !takes && query.get('drained') === 'yes');
+  return takes
     ? { status: 200, body: view.commitsHang?.() ? 'commits hang\n' : 'primary\n' }
     : { status: 503, body: 'not primary\n' };
+};
 
 /** Parses `?lag=` into seconds; undefined if it is invalid. A typo at a load balancer must not send readers to a stale replica. */
 const lagLimit = (text: string): number | undefined => {

@@ -37,6 +37,8 @@ export interface OwnView {
   commitsHang?(): boolean;
   /** False while a switchover is about to disconnect the primary's clients. */
   admits?(): boolean;
+  /** A router's check has reported on its pooler. */
+  heardPooler?(id: string, isDrained: boolean): void;
   belongsTo?(): { readonly cluster: string | undefined; readonly group: string | undefined };
   /** Checks whether processes have exited since the last cycle, for the next `ownStatus`. */
   probeProcesses?(): Promise<void>;

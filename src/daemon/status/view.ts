@@ -6,6 +6,7 @@ import type { Guard } from '../../failover/guard/guard.ts';
 import type { RenewalsGranted } from '../../failover/lease/renewals-granted.ts';
 import type { Clock } from '../../host/clock/port.ts';
 import type { Wakeups } from '../../host/clock/wakeups.ts';
+import type { Poolers } from '../../host/sessions/poolers.ts';
 import type { StateHolder } from '../../host/state/holder.ts';
 import type { PeerStatus } from '../../model/peer.ts';
 import { lastKnown } from '../../model/reading.ts';
@@ -31,6 +32,7 @@ export interface ViewDeps {
   readonly wakeups: Wakeups;
   readonly agent: RunningAgent;
   readonly service: ServicePorts;
+  readonly poolers?: Poolers;
   /** Undefined if the secret has no peer key. */
   readonly keyOf: (bundle: SecretBundle) => PeerKey | undefined;
   readonly proofs: RenewalsGranted;
@@ -153,7 +155,12 @@ export const viewOf = (deps: ViewDeps): OwnView => {
     },
     wasPrimary: () => serving.wasPrimary && deps.guard?.view?.kind === 'held',
     commitsHang: () => deps.disk?.hang !== undefined,
-    admits: () => admission.admits(deps.agent.facts, deps.clock.now().mono),
+    admits: () => {
+      const { facts } = deps.agent;
+      const writable = Object.values(facts?.writability ?? {}).find(({ open }) => open);
+      return admission.admits(facts, deps.clock.now().mono) && !deps.poolers?.holds(writable?.since);
+    },
+    heardPooler: (id, isDrained) => deps.poolers?.heard(id, isDrained),
     belongsTo: () => {
       const { peerStatus, latest } = deps.agent;
       return { cluster: peerStatus?.cluster, group: latest && lastKnown(latest.identity)?.value.group };

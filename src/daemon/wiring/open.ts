@@ -1,4 +1,5 @@
 /** Opens the agent: the starting point of every command that reads or changes the host. */
+
 import { rewoundNote } from '../../cluster/reports/rewind.ts';
 import { loadConfig } from '../../config/load.ts';
 import type { Engine } from '../../engine/cycle/cycle-deps.ts';
@@ -6,6 +7,7 @@ import { type Adapters, createAdapters } from '../../engine/wiring/adapters.ts';
 import { createEngine, type EngineOptions } from '../../engine/wiring/engine.ts';
 import { takeEvents } from '../../failover/hooks/inbox/intake.ts';
 import { RenewalsGranted } from '../../failover/lease/renewals-granted.ts';
+import { Poolers } from '../../host/sessions/poolers.ts';
 import { fileStateStore } from '../../host/state/file.ts';
 import { type StateHolder, stateHolder } from '../../host/state/holder.ts';
 import type { Paths } from '../../model/config.ts';
@@ -33,6 +35,7 @@ export interface Opened {
   readonly journal: () => ReturnType<typeof takeEvents>;
   readonly own: OwnFactsSource;
   readonly proofs: RenewalsGranted;
+  readonly poolers: Poolers;
 }
 
 export interface OpenOptions {
@@ -64,7 +67,7 @@ const owned = (engine: Engine, state: StateHolder, owner: OwnerRecord): Engine =
 /** Returns the function that builds the cycle of a configuration, at the start and at each reload. */
 const assembler = (
   { paths, env, onBug, onLogged, isDaemon, renews = isDaemon, startupMs }: OpenOptions,
-  { adapters, state, own, proofs }: Omit<Opened, 'agent' | 'journal' | 'sources'>,
+  { adapters, state, own, proofs, poolers }: Omit<Opened, 'agent' | 'journal' | 'sources'>,
 ): AgentDeps<Loaded, Assembly>['assemble'] => {
   const watchedSince = isDaemon === true ? adapters.clock.now().mono : undefined;
   const online = paths.root === '/';
@@ -74,7 +77,11 @@ const assembler = (
   const rewind = rewoundNote().whole(state.now());
   return (loaded, see, signal, before) => {
     const engine: AssembleOptions['engine'] = (ports, config) =>
-      owned(createEngine({ ...common, ports, config }), state, ownerFrom(paths.config, loaded.config));
+      owned(
+        createEngine({ ...common, poolers, ports, config }),
+        state,
+        ownerFrom(paths.config, loaded.config),
+      );
     const facts = () => own.facts?.() ?? {};
     return assemble(
       { adapters, loaded, state, ...copies, rewind, see, before, own: facts, proofs, engine, startupMs },
@@ -104,7 +111,13 @@ export const openAgent = async (options: OpenOptions): Promise<Opened> => {
     if (objection !== undefined) throw objection;
     return next;
   };
-  const parts = { adapters, state, own: {}, proofs: new RenewalsGranted(adapters.clock.now().mono) };
+  const parts = {
+    adapters,
+    state,
+    own: {},
+    poolers: new Poolers(adapters.clock),
+    proofs: new RenewalsGranted(adapters.clock.now().mono),
+  };
   const agent = new Agent<Loaded, Assembly>(
     {
       load: async () => admitted(await load()),

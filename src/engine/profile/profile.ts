@@ -282,7 +282,7 @@ export interface Profile<Options, Observed> {
   /** Lists the TCP ports that the service listens on. Validation refuses two services with one port. Pure. */
   readonly listens?: (input: ProfileInput<Options>) => readonly number[];
   /** The file with the authorities by which clients verify the service. It exists only with TLS. Pure. */
-  readonly authority?: (input: ProfileInput<Options>) => string;
+  readonly authority?: (input: ProfileInput<Options>) => string | undefined;
   /** Lists what the service leaves on a host. Without it, `agent remove` cannot remove the service. Pure. */
   readonly leaves?: (input: ProfileInput<Options>) => Footprint;
   /** Lists the files that `observe` has read, and reads again only after a reload. */

@@ -8,6 +8,7 @@ import { lastReadingBy } from '../../host/fence/last-reading.ts';
 import { sqlFence } from '../../host/fence/sql.ts';
 import { withStopFence } from '../../host/fence/stop.ts';
 import { sessionCloser } from '../../host/sessions/close.ts';
+import type { Poolers } from '../../host/sessions/poolers.ts';
 import type { StateHolder } from '../../host/state/holder.ts';
 import { Slots } from '../../lib/slots.ts';
 import type { ServiceConfig } from '../../model/config.ts';
@@ -41,6 +42,7 @@ export interface EngineOptions {
   readonly env: { readonly [name: string]: string | undefined };
   /** Whether the stages of a profile count for `host.parallel_stages`. Absent: all do. */
   readonly isLimited?: (service: ServiceConfig) => boolean;
+  readonly poolers?: Poolers;
   readonly onBug?: ApplyDeps['onBug'];
   /** Called with the reason of each `logged` step that is done. */
   readonly onLogged?: ((because: string) => void) | undefined;
@@ -123,6 +125,7 @@ export const createEngine = (options: EngineOptions): Engine => {
     ...adapters,
     fence: withStopFence(sqlFence(adapters.sql), adapters),
     kill: serverKiller(units, processes, lastReadingBy(adapters.sql)),
+    poolers: options.poolers,
     closeSessions: sessionCloser(adapters.sql, clock),
     cloud: options.ports.cloud,
     store: storeOf(options),

@@ -12,10 +12,17 @@ export interface Obstacle {
 const hexOf = (address: string): string =>
   Buffer.from(address.split('.').map(Number).toReversed()).toString('hex').toUpperCase();
 
-/** Why HAProxy could not bind its ports; undefined if it can, or the kernel's tables cannot be read. */
+const ownPorts = ({ primary_port, replica_port, health_port }: RouterOptions) => ({
+  primary_port,
+  replica_port,
+  health_port,
+});
+
+/** Why HAProxy's user could not bind these ports; undefined if it can, or the kernel's tables cannot be read. */
 export const bindObstacle = async (
   options: RouterOptions,
   files: Pick<Files, 'read'>,
+  ports: { readonly [key: string]: number } = ownPorts(options),
 ): Promise<Obstacle | undefined> => {
   const paths = ['/proc/self/net/fib_trie', '/proc/self/net/tcp', '/etc/passwd'];
   const [routes, sockets = '', users = ''] = await Promise.all(
@@ -37,12 +44,10 @@ export const bindObstacle = async (
     const overlaps = bind === '0.0.0.0' || ['00000000', hexOf(bind)].includes(address);
     return state === '0A' && uid !== haproxy && overlaps ? [Number.parseInt(port, 16)] : [];
   });
-  const key = (['primary_port', 'replica_port', 'health_port'] as const).find((one) =>
-    taken.includes(options[one]),
-  );
+  const clash = Object.entries(ports).find(([, port]) => taken.includes(port));
   return (
-    key && {
-      because: `${key}: another program listens on port ${options[key]}`,
+    clash && {
+      because: `${clash[0]}: another program listens on port ${clash[1]}`,
       remedy: `choose another port, or stop that program (ss -ltnp names it); then run ${reloadAgent}`,
     }
   );

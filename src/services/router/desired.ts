@@ -9,11 +9,20 @@ import { refuse, waitFor } from '../common/wants.ts';
 import { configText, placesOf, scriptText, settingsDigest, unitText } from './haproxy.ts';
 import type { Observed } from './observe.ts';
 import { type Input, maxMembers } from './options.ts';
+import { stateText } from './pooler/script.ts';
 
 export const filesOf = (input: Input): readonly [unit: FileWant, ...settings: FileWant[]] => {
   const places = placesOf(input);
   return [
     textFile(places.unitPath, unitText(input), "the package's own unit stays free for other uses"),
+    ...(input.options.pooler
+      ? [
+          {
+            ...textFile(places.pooler.files.state, stateText, 'HAProxy reports on the pooler by it'),
+            lasting: true,
+          } as const,
+        ]
+      : []),
     textFile(places.config, configText(input), "HAProxy's settings"),
     {
       ...textFile(places.script, '', 'the script with which HAProxy holds and closes connections'),

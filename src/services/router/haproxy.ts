@@ -4,9 +4,12 @@ import { routerCheckMs } from '../../model/verdict.ts';
 import { serviceFolders, unitPlaces } from '../common/places.ts';
 import { sandbox } from '../common/sandbox.ts';
 import { bindOf, type Input, maxMembers, upstreamOf } from './options.ts';
+import { poolerPlacesOf } from './pooler/places.ts';
+import { poolerScript } from './pooler/script.ts';
 import { scriptFor } from './script.ts';
 
-export const placesOf = ({ service, config }: Input) => {
+export const placesOf = (input: Input) => {
+  const { service, config } = input;
   const folder = serviceFolders(service, config).settings;
   return {
     ...unitPlaces(service),
@@ -15,6 +18,7 @@ export const placesOf = ({ service, config }: Input) => {
     script: `${folder}/router.lua`,
     members: `${folder}/members`,
     standby: `${folder}/members.standby`,
+    pooler: poolerPlacesOf(input),
     runtime: `/run/hostkeel-${service}`,
   };
 };
@@ -66,15 +70,27 @@ const routesOf = ({ options }: Input) =>
     },
   ] as const;
 
-const proxiesOf = (input: Input, { runtime }: Places): string => {
-  const { options } = input;
+/** The primary learns from its check whether the pooler still has connections. */
+const checkUri = ({ options }: Input, places: Places, role: string, query: URLSearchParams): string => {
+  if (options.pooler === undefined || role !== 'primary') return `uri /${role}?${query}`;
+  const pooler = `pooler=${bindOf(options)}:${options.pooler.port}&drained=%[str(drained),map(${places.pooler.files.state})]`;
+  return `uri-lf /${role}?${String(query).replaceAll('%', '%%')}&${pooler}`;
+};
+
+const poolerVariables = ({ options: { pooler } }: Input, { pooler: { runtime, files } }: Places): string =>
+  pooler
+    ? `  setenv POOLER_CONSOLE ${runtime}/.s.PGSQL.${pooler.port}\n  setenv POOLER_STATE ${files.state}\n`
+    : '';
+
+const proxiesOf = (input: Input, places: Places): string => {
+  const [{ options }, { runtime }] = [input, places];
   const { serverPort, agentPort, names } = upstreamOf(input);
   const routes = routesOf(input).map(
     ({ name, role, port, query, checkMs, weight, wanted }) => `listen ${name}
   bind ${bindOf(options)}:${port}
   balance leastconn
   option httpchk
-  http-check send meth GET uri /${role}?${new URLSearchParams({ ...query, ...names })}
+  http-check send meth GET ${checkUri(input, places, role, new URLSearchParams({ ...query, ...names }))}
   http-check expect status 200
   server-template member ${maxMembers * (options.standby ? 2 : 1)} 192.0.2.1:${serverPort} disabled weight ${weight} tcp-ut 30s check port ${agentPort} inter ${checkMs} rise 1 fall 1
   server hold unix@${runtime}/${name}.sock backup
@@ -100,7 +116,8 @@ frontend hold_${name}
 };
 
 export const scriptText = (input: Input): string =>
-  scriptFor(upstreamOf(input).protocol, input.options.standby !== undefined);
+  scriptFor(upstreamOf(input).protocol, input.options.standby !== undefined) +
+  (input.options.pooler ? poolerScript : '');
 
 /** HAProxy repeats it at /ready, which proves that a reload has worked. */
 export const settingsDigest = (input: Input, places = placesOf(input)): string =>
@@ -116,7 +133,7 @@ export const configText = (input: Input, places = placesOf(input)): string => `g
   setenv ROUTER_MEMBERS ${places.members}
   setenv ROUTER_HOLD ${input.options.hold / 1_000}
   setenv ROUTER_SETTINGS ${settingsDigest(input, places)}
-  lua-load ${places.script}
+${poolerVariables(input, places)}  lua-load ${places.script}
 
 ${proxiesOf(input, places)}`;
 

@@ -5,11 +5,12 @@ import type { Profile } from '../../engine/profile/profile.ts';
 import { timed } from '../common/check-verdict.ts';
 import { desired, filesOf } from './desired.ts';
 import { placesOf } from './haproxy.ts';
-import { type Observed, observe } from './observe.ts';
+import { observe } from './observe.ts';
 import { optionsSchema, problemsOf, type RouterOptions } from './options.ts';
+import { type WithPooler, withPooler } from './pooler/index.ts';
 import { verdictsOf } from './verdicts.ts';
 
-export const routerProfile: Profile<RouterOptions, Observed> = {
+export const routerProfile: Profile<RouterOptions, WithPooler> = withPooler({
   name: 'router',
   summary: 'HAProxy, with one port for the primary of a database cluster and one for its replicas',
   options: optionsSchema,
@@ -27,4 +28,4 @@ export const routerProfile: Profile<RouterOptions, Observed> = {
     return { units: [unitName], files: [members, standby], folders: [folder] };
   },
   needs: { group: ({ options }) => options.group ?? options.standby?.group },
-};
+});

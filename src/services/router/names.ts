@@ -10,7 +10,7 @@ export interface RouterNames {
 }
 
 /** A VPC resolves these for every instance, whatever its host name is. */
-const ec2Names = (address: string, region: string | undefined): readonly string[] => {
+export const ec2Names = (address: string, region: string | undefined): readonly string[] => {
   const short = `ip-${address.replaceAll('.', '-')}`;
   const domain = region === 'us-east-1' ? 'ec2.internal' : `${region}.compute.internal`;
   return region === undefined ? [short] : [short, `${short}.${domain}`];

@@ -5,9 +5,9 @@ import { parseJson } from '../../lib/json.ts';
 import type { CallContext } from '../../model/call.ts';
 import type { MemberList } from '../../model/membership.ts';
 import { known, lastKnown, type Reading, unknown } from '../../model/reading.ts';
-import { attempt, within } from '../common/observe.ts';
+import { attempt, earlierIn, within } from '../common/observe.ts';
 import { bindObstacle, type Obstacle } from './bindable.ts';
-import { bindOf, type Input } from './options.ts';
+import { type Input, localHostOf } from './options.ts';
 
 /** The body of /ready. An address is empty where there is none. `claims`: how many members say that they are the primary. */
 const routingSchema = z.object({
@@ -50,8 +50,7 @@ const readAddresses = async (
 };
 
 const askRouter = async ({ options }: Input, { http }: ServicePorts, ctx: CallContext): Promise<Routing> => {
-  const host = bindOf(options) === '0.0.0.0' ? '127.0.0.1' : bindOf(options);
-  const url = `http://${host}:${options.health_port}/ready?settled`;
+  const url = `http://${localHostOf(options)}:${options.health_port}/ready?settled`;
   const { body } = await http.request({ method: 'GET', url }, within(ctx, 1_500));
   const { data } = routingSchema.safeParse(parseJson(body));
   if (data === undefined) throw new Error(`another program answers at ${url}`);
@@ -69,7 +68,7 @@ export const observe = async (
   const [addresses, standby, routing] = await Promise.all([
     readAddresses(input.options, base, ports, ctx),
     // A failover on this host does not wait for AWS.
-    second && ((base.earlier as Observed | undefined)?.standby ?? readAddresses(second, base, ports, ctx)),
+    second && (earlierIn<Observed>(base)?.standby ?? readAddresses(second, base, ports, ctx)),
     obstacle ? unknown<Routing>(obstacle.because) : attempt(base.at, () => askRouter(input, ports, ctx)),
   ]);
   return { addresses, standby, routing, obstacle };

@@ -4,6 +4,7 @@ import { duration, ipv4, parseEndpoint, text } from '../../config/values.ts';
 import type { ProfileInput } from '../../engine/profile/profile.ts';
 import { defaultPorts, replicatedIn, type WireProtocol } from '../../model/replicated.ts';
 import { portProblems } from '../common/options.ts';
+import { poolerSchema } from './pooler/options.ts';
 
 /** HAProxy has this many server slots, so that a change of members needs no reload. */
 export const maxMembers = 32;
@@ -39,6 +40,7 @@ export const optionsSchema = z.strictObject({
     .describe("what the database speaks: that of this file's service, else mysql"),
   server_port: remotePort.describe("the database's port: that of this file's service, else 3306 or 5432"),
   agent_port: remotePort.describe("the port of the members' api.peer_listen: this cluster's, else 8701"),
+  pooler: poolerSchema.optional().describe('for PostgreSQL: PgBouncer on a port of its own; absent: none'),
 });
 
 export type RouterOptions = z.output<typeof optionsSchema>;
@@ -48,6 +50,10 @@ export const isOutside = ({ group, members }: RouterOptions): boolean => (group 
 
 export const bindOf = (options: RouterOptions): string =>
   options.bind ?? (isOutside(options) ? '127.0.0.1' : '0.0.0.0');
+
+/** Where a program on this host reaches the router. */
+export const localHostOf = (options: RouterOptions): string =>
+  bindOf(options) === '0.0.0.0' ? '127.0.0.1' : bindOf(options);
 
 export interface Upstream {
   readonly protocol: WireProtocol;
@@ -110,6 +116,12 @@ export const problemsOf = (input: Input): readonly string[] => {
       'this file has no service with profile mysql, or postgresql with replication: name the cluster by the option group (its Auto Scaling group) or members (its addresses)',
     standbyProblem(options),
     hold > 3_600_000 && 'hold: at most 1h',
-    ...portProblems({ primary_port, replica_port, health_port, ...server }),
+    ...portProblems({
+      primary_port,
+      replica_port,
+      health_port,
+      ...(options.pooler && { 'pooler.port': options.pooler.port }),
+      ...server,
+    }),
   ].filter((problem) => problem !== false);
 };

@@ -1,7 +1,7 @@
 /** The real HAProxy with the agent's files, on loopback. Each member has the agent's real routes, and a server that says its address. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { renameSync, rmSync, writeFileSync } from 'node:fs';
+import { chownSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, vi } from 'vitest';
@@ -10,18 +10,26 @@ import { folderInMemory } from '../../../lab/in-memory.ts';
 import { peerRoutes } from '../../../src/daemon/http/peer-routes.ts';
 import { close, listenerFor } from '../../../src/daemon/http/server.ts';
 import type { OwnView } from '../../../src/daemon/http/view-port.ts';
+import { systemClock } from '../../../src/host/clock/system.ts';
+import { Poolers } from '../../../src/host/sessions/poolers.ts';
 import type { AgentConfig } from '../../../src/model/config.ts';
 import { configText, placesOf, scriptText } from '../../../src/services/router/haproxy.ts';
 import { optionsSchema } from '../../../src/services/router/options.ts';
+import { poolerPlacesOf } from '../../../src/services/router/pooler/places.ts';
+import { stateText } from '../../../src/services/router/pooler/script.ts';
 import { portOf } from '../contract/serve.ts';
 
 /** Each process has addresses of its own, so that the ports can be fixed. */
-const addressOf = (n: number): string => `127.${100 + ((process.pid >> 8) % 100)}.${process.pid % 256}.${n}`;
+export const addressOf = (n: number): string =>
+  `127.${100 + ((process.pid >> 8) % 100)}.${process.pid % 256}.${n}`;
+/** PgBouncer does not run as root, and HAProxy has to be the same user. */
+export const account = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : undefined;
 const ports = { server_port: 6306, agent_port: 6701 };
 
-export const startMember = async (n: number, role: 'primary' | 'replica' | 'none') => {
+export const startMember = async (n: number, role: 'primary' | 'replica' | 'none', hasServer = true) => {
   const address = addressOf(n);
   const state = { role, group: 'orders', admits: true, lagSeconds: 0, closed: false };
+  const poolers = new Poolers(systemClock());
   const view: Partial<OwnView> = {
     serving: async () => ({
       primary: state.role === 'primary',
@@ -31,6 +39,7 @@ export const startMember = async (n: number, role: 'primary' | 'replica' | 'none
       because: '',
     }),
     admits: () => state.admits,
+    heardPooler: (id, isDrained) => poolers.heard(id, isDrained),
     belongsTo: () => ({ cluster: 'orders', group: state.group }),
   };
   const agent = listenerFor(peerRoutes(view as OwnView), console.error);
@@ -40,9 +49,9 @@ export const startMember = async (n: number, role: 'primary' | 'replica' | 'none
   });
   const startAgent = () => portOf(agent, address, ports.agent_port);
   const [stopAgent, stopServer] = [() => close(agent), () => void server.close()];
-  await Promise.all([startAgent(), portOf(server, address, ports.server_port)]);
+  await Promise.all([startAgent(), hasServer && portOf(server, address, ports.server_port)]);
   onTestFinished(() => stopAgent().then(stopServer));
-  return { address, state, startAgent, stopAgent, stopServer };
+  return { address, state, poolers, startAgent, stopAgent, stopServer };
 };
 
 type Member = Awaited<ReturnType<typeof startMember>>;
@@ -66,15 +75,21 @@ export const startRouter = async (members: readonly Member[], more: object = {})
   const options = optionsSchema.parse({ group: 'orders', bind: host, ...ports, ...more });
   const input = { service: 'router', options, config: {} as AgentConfig };
   const at = (name: string): string => join(runtime, name);
-  const places = { ...placesOf(input), runtime, script: at('lua'), members: at('members') };
+  const pooler = { ...poolerPlacesOf(input, runtime), runtime };
+  const places = { ...placesOf(input), runtime, pooler, script: at('lua'), members: at('members') };
   const list = (listed: readonly Pick<Member, 'address'>[], file = 'members'): void => {
     writeFileSync(at('draft'), listed.map(({ address }) => `${address}\n`).join(''));
     renameSync(at('draft'), at(file));
   };
   list(members);
+  if (account) chownSync(runtime, account.uid, account.gid);
+  writeFileSync(pooler.files.state, stateText);
   writeFileSync(places.script, scriptText(input));
   writeFileSync(at('cfg'), configText(input, places));
-  const child = spawn('/usr/sbin/haproxy', ['-db', '-f', at('cfg')], { stdio: ['ignore', 'ignore', 'pipe'] });
+  const child = spawn('/usr/sbin/haproxy', ['-db', '-f', at('cfg')], {
+    ...account,
+    stdio: ['ignore', 'ignore', 'pipe'],
+  });
   const [exited, said] = [once(child, 'exit'), [] as string[]];
   child.stderr.on('data', (text) => said.push(String(text)));
   onTestFinished(async ({ task }) => {
@@ -92,7 +107,7 @@ export const startRouter = async (members: readonly Member[], more: object = {})
     }, 20_000);
   await until({});
   return {
-    ...{ host, list, until },
+    ...{ host, list, until, input, places },
     /** `count` includes those that were held earlier, and are still open. */
     untilHeld: (count = 1) =>
       vi.waitFor(

@@ -18,6 +18,20 @@ import { driverOf } from '../../../lab/database/index.ts';
 
 const program = join(import.meta.dirname, '../../../lab/client/requests.ts');
 
+/** Resolves at its first commit, with the function that stops it. */
+export const startPool = async (bed: Cluster['bed'], plan: PoolPlan): Promise<() => Promise<Requests>> => {
+  const child = bed.spawnInNamespace([process.execPath, program, JSON.stringify(plan)]);
+  onTestFinished(() => void child.kill('SIGKILL'));
+  if (child.stdout === null) throw new Error('the pool has no output to read');
+  child.stderr?.pipe(process.stderr);
+  const lines = createInterface({ input: child.stdout });
+  await once(lines, 'line');
+  return async () => {
+    child.kill('SIGTERM');
+    return JSON.parse((await once(lines, 'line'))[0]);
+  };
+};
+
 /** Expects that `work` causes no refused write, and no failed request that is committed. It uses the table of an open ledger. */
 export const unnoticedByPool = async (
   { bed, hosts }: Pick<Cluster, 'bed' | 'hosts'>,
@@ -35,15 +49,9 @@ export const unnoticedByPool = async (
     workers: 10,
     betweenMs: 200,
   };
-  const child = bed.spawnInNamespace([process.execPath, program, JSON.stringify(plan)]);
-  onTestFinished(() => void child.kill('SIGKILL'));
-  if (child.stdout === null) throw new Error('the pool has no output to read');
-  child.stderr?.pipe(process.stderr);
-  const lines = createInterface({ input: child.stdout });
-  await once(lines, 'line');
+  const stop = await startPool(bed, plan);
   await work();
-  child.kill('SIGTERM');
-  const requests: Requests = JSON.parse((await once(lines, 'line'))[0]);
+  const requests = await stop();
   const faults = faultsOfRequests(requests, driver, await numbersOn(await primaryHostOf(hosts)));
   console.log(`${what}: ${describeRequests(requests)}; ${JSON.stringify(faults)}`);
   expect.soft(faults, what).toEqual(noFaults);

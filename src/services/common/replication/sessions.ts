@@ -13,6 +13,13 @@ export const closeSessions = (stage: string, how: StepKinds['sessions.close'], b
   step: { id: `${stage}/sessions.close/clients`, kind: 'sessions.close', ...how, because },
 });
 
+/** Before a restart of PostgreSQL's primary. */
+export const drainPoolers = (
+  stage: string,
+  target: StepKinds['sessions.close']['target'],
+  because: string,
+): DoWant => closeSessions(stage, { protocol: 'postgresql', target, spared: [], onlyPoolers: true }, because);
+
 /**
  * What comes before the primary's claim that changes the durability; empty once it is done. It is done once in an epoch, so a claim
  * that keeps failing costs the clients nothing more. `first` runs while they are still served.

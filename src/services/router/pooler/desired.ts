@@ -1,0 +1,119 @@
+/** The pooler's wants. They follow the router's, so that no problem of theirs keeps it from routing. Pure. */
+import type { Facts } from '../../../model/facts.ts';
+import { lastKnown } from '../../../model/reading.ts';
+import type { Text } from '../../../model/secret.ts';
+import type { FileWant, Want } from '../../../model/want.ts';
+import { textFile } from '../../common/desired-files.ts';
+import { runningUnit } from '../../common/desired-stage.ts';
+import { fingerprintOf } from '../../common/fingerprint.ts';
+import { refuse, rootFile, waitFor } from '../../common/wants.ts';
+import type { Input } from '../options.ts';
+import type { PoolerSeen, PoolerTls } from './observe.ts';
+import { configText, unitText, usersText } from './pgbouncer.ts';
+import { group, poolerPlacesOf, program } from './places.ts';
+import { loginsOf, type Pooled } from './settings.ts';
+
+const rule = { restart: 'free', restartBecause: 'its unit has changed' } as const;
+
+const lasting = (path: string, content: Text, because: string): FileWant => ({
+  ...rootFile(path, content, because),
+  lasting: true,
+});
+
+const secretFile = (...given: Parameters<typeof lasting>): FileWant => ({
+  ...lasting(...given),
+  mode: 0o640,
+  group,
+});
+
+export const poolerFiles = (input: Pooled, version: string): readonly [unit: FileWant, config: FileWant] => [
+  textFile(
+    poolerPlacesOf(input).unitPath,
+    unitText(input),
+    "the package's own unit stays free for other uses",
+  ),
+  textFile(poolerPlacesOf(input).files.config, configText(input, version), "PgBouncer's settings"),
+];
+
+const tlsFiles = (input: Pooled, tls: PoolerTls | undefined): readonly FileWant[] => {
+  const { files } = poolerPlacesOf(input);
+  if (tls?.certificate === undefined) return [];
+  return [
+    lasting(files.authority, [tls.authority], 'clients verify the pooler by it'),
+    lasting(files.serverAuthority, [tls.serverAuthority], 'the pooler verifies the servers by it'),
+    secretFile(files.certificate, [tls.certificate.key, tls.certificate.chain], "the pooler's certificate"),
+  ];
+};
+
+const misconfigured = (because: string, remedy: string): Want => ({
+  ...refuse(because, remedy),
+  exit: 'config',
+});
+
+export const loginRemedy = 'correct the secret, or the option pooler.users';
+
+/** Whatever stops these wants leaves a running pooler as it is. */
+const runningWants = (
+  input: Pooled,
+  { secrets }: Facts,
+  { version, tls, obstacle }: PoolerSeen,
+): readonly Want[] => {
+  const [{ unitName, files }, bundle] = [poolerPlacesOf(input), lastKnown(secrets)?.value];
+  if (version.kind === 'unknown' || version.value === undefined)
+    return [
+      waitFor(
+        'local',
+        "PgBouncer's version is read",
+        [program],
+        version.kind === 'unknown' ? version.because : 'its settings depend on it',
+      ),
+    ];
+  if (bundle === undefined)
+    return [
+      waitFor('barrier', 'the secret is read', [unitName], secrets.kind === 'unknown' ? secrets.because : ''),
+    ];
+  if (tls?.problem?.until) return [waitFor('barrier', tls.problem.until, [unitName], tls.problem.because)];
+  const problem = obstacle ?? tls?.problem;
+  if (problem) return [misconfigured(problem.because, problem.remedy)];
+  const [{ logins, problems }, [unit, config]] = [loginsOf(input, bundle), poolerFiles(input, version.value)];
+  const settings = [
+    ...tlsFiles(input, tls),
+    secretFile(files.users, usersText(logins), "its users' passwords"),
+    config,
+  ];
+  return [
+    ...settings,
+    unit,
+    {
+      ...runningUnit(unitName, [unit, ...settings], rule, 'the pooler'),
+      enabled: true,
+      inUse: true,
+      cold: fingerprintOf([unit]),
+      hot: fingerprintOf(settings),
+      reload: 'signal',
+    },
+    ...(problems.length === 0
+      ? []
+      : [misconfigured(`the pooler cannot log in ${problems.join('; ')}`, loginRemedy)]),
+  ];
+};
+
+export const poolerWants = (input: Pooled, facts: Facts, seen: PoolerSeen): readonly Want[] => [
+  {
+    kind: 'package',
+    anyOf: ['pgbouncer'],
+    source: 'Debian and Ubuntu have it',
+    because: 'it pools the connections',
+  },
+  { kind: 'user', name: group, home: '/nonexistent', because: "its group reads the pooler's passwords" },
+  ...runningWants(input, facts, seen),
+];
+
+/** After the option is removed. The state's file goes last, for it shows that there was a pooler. */
+export const removalWants = (input: Input): readonly Want[] => {
+  const [{ unitName, unitPath, files }, because] = [poolerPlacesOf(input), 'the option pooler is gone'];
+  return [
+    { ...runningUnit(unitName, [], rule, because), running: false, ifPresent: true },
+    ...[unitPath, ...Object.values(files)].map((path): Want => ({ kind: 'absent', path, because })),
+  ];
+};

@@ -1,0 +1,125 @@
+/** What clients see through the real PgBouncer and HAProxy while the primary changes. One server stands behind both members. */
+import { join } from 'node:path';
+import pg from 'pg';
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
+import { startRequests } from '../../../lab/client/requests.ts';
+import { Secret } from '../../../src/model/secret.ts';
+import { startPostgresql } from '../../support/postgresql/server.ts';
+import { addressOf, startMember, startRouter } from '../../support/router/loopback.ts';
+import { unpackPgbouncer } from '../../support/router/pgbouncer.ts';
+
+const password = 'a "quoted" \\ pässword;';
+const patiently = { timeout: 60_000 };
+let server: Awaited<ReturnType<typeof startPostgresql>>;
+let pgbouncer: Awaited<ReturnType<typeof unpackPgbouncer>>;
+
+beforeAll(async () => {
+  [server, pgbouncer] = await Promise.all([startPostgresql([1, 2].map(addressOf).join()), unpackPgbouncer()]);
+  const hba = join(server.top, 'data/pg_hba.conf');
+  await server.sql(`COPY (VALUES ('local all all trust'), ('host all all 127.0.0.0/8 scram-sha-256')) TO '${hba}';
+    SELECT pg_reload_conf(); CREATE USER app PASSWORD '${password}';
+    CREATE TABLE numbers (n INT PRIMARY KEY); GRANT ALL ON numbers TO app`);
+}, 600_000);
+afterAll(async () => {
+  await server?.stop();
+  pgbouncer?.remove();
+});
+
+const startAll = async () => {
+  const [one, two] = [await startMember(1, 'primary', false), await startMember(2, 'none', false)];
+  // A name that the check's URL has to escape.
+  two.state.group = 'orders/17';
+  const router = await startRouter([one], {
+    protocol: 'postgresql',
+    server_port: 5432,
+    hold: '100s',
+    standby: { group: two.state.group },
+    pooler: { users: ['app'], tls: 'off' },
+  });
+  router.list([two], 'members.standby');
+  const place = await pgbouncer.start(router, [
+    { username: 'app', password: new Secret('app', '1', password) },
+  ]);
+  const login = { ...place, user: 'app', password, database: 'postgres' };
+  const connect = async (more: object = {}) => {
+    const client = new pg.Client({ ...login, ...more }).on('error', () => undefined);
+    await client.connect();
+    onTestFinished(() => client.end());
+    return client;
+  };
+  return { one, two, router, login, connect };
+};
+
+/** Whether the pooler is drained, by that many further checks. */
+const reportTo = async ({ poolers }: Awaited<ReturnType<typeof startMember>>, checks = 1) => {
+  const heard = vi.spyOn(poolers, 'heard').mockClear();
+  await expect.poll(() => heard.mock.calls.length, patiently).toBeGreaterThanOrEqual(checks);
+  return heard.mock.calls.some(([, isDrained]) => isDrained);
+};
+
+const backendOf = async (client: pg.Client) => (await client.query('SELECT pg_backend_pid()')).rows;
+
+it('fails no request in cutovers that meet logins, to servers with other verifiers', {
+  timeout: 600_000,
+}, async () => {
+  const { one, two, login } = await startAll();
+  const plan = {
+    login,
+    table: 'numbers',
+    first: 1,
+    workers: 16,
+    betweenMs: 20,
+    prelude: 'SELECT pg_sleep(0.1)',
+  };
+  const { seen, stop } = startRequests({ driver: 'postgresql', ...plan });
+  for (let round = 0; round < 20; round++) {
+    const [from, to] = round % 2 === 0 ? [one, two] : [two, one];
+    // The pool is still growing then.
+    const before = seen.acknowledged.length;
+    await expect.poll(() => seen.acknowledged.length, patiently).toBeGreaterThan(before);
+    from.state.role = 'none';
+    await expect.poll(() => reportTo(from), patiently).toBe(true);
+    await server.sql(`SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'app';
+      ALTER USER app PASSWORD '${password}'`);
+    to.state.role = 'primary';
+  }
+  const { failed, dropped = 0, acknowledged } = await stop();
+  expect({ failed: failed.slice(0, 5), dropped }).toEqual({ failed: [], dropped: 0 });
+  expect(await server.sql('SELECT count(*) FROM numbers')).toBe(String(acknowledged.length));
+});
+
+it('is not drained during a transaction, and pools again after a switchover that is given up', async () => {
+  const { one, connect } = await startAll();
+  const client = await connect();
+  await client.query('BEGIN');
+  one.state.admits = false;
+  expect(await reportTo(one, 8)).toBe(false);
+  await client.query('COMMIT');
+  await expect.poll(() => reportTo(one), patiently).toBe(true);
+  const held = backendOf(client);
+  one.state.admits = true;
+  await held;
+  await vi.waitFor(async () => expect(await backendOf(client)).toEqual(await backendOf(client)), patiently);
+});
+
+it("goes on serving while the primary's agent is down", async () => {
+  const { one, router, connect } = await startAll();
+  const client = await connect();
+  const backend = await backendOf(client);
+  await one.stopAgent();
+  await router.until({ primary: '' });
+  await client.query('SELECT pg_sleep(0.5)');
+  expect(await backendOf(client)).toEqual(backend);
+  await one.startAgent();
+});
+
+it('admits no wrong password or other user, and nobody to its console', async () => {
+  const { connect } = await startAll();
+  for (const more of [
+    { password: 'wrong' },
+    { user: 'postgres' },
+    { database: 'pgbouncer' },
+    { user: 'pgbouncer', database: 'pgbouncer' },
+  ])
+    await expect(connect(more)).rejects.toThrow(/authentication failed|not allowed/);
+});
