@@ -205,7 +205,8 @@ describe('architecture', () => {
   });
 
   it("a service's files are imported only by services, and by folders that are named after it", () => {
-    expect(imports(outside('services/', 'moving-in/mysql/'), files('services/.*/'))).toEqual([]);
+    expect(imports(outside('services/', 'moving-in/.*/'), files('services/.*/'))).toEqual([]);
+    expect(imports(files('moving-in/(?!mysql/).*/'), files('services/(?!postgresql/).*/'))).toEqual([]);
     expect(imports(files('moving-in/mysql/'), files('services/(?!mysql/).*/'))).toEqual([]);
     expect(containing(files('services/[^/]+$'), /^export (type )?(\*|\{[^}]*\}) from/m)).toEqual([]);
   });

@@ -53,6 +53,8 @@ export interface ClaimEntry {
   readonly elected?: 'failover' | 'switchover' | 'reopening';
   /** The holder takes no write before a majority has heard it announce that. */
   readonly announces?: true;
+  /** The holder follows an outside source, and takes no writes. Each claim inherits that, unless an operator orders otherwise. */
+  readonly standby?: true;
   /** When the claimant last had a sign of the primary that the agents replaced. It is only shown. */
   readonly lostAt?: string;
   /** The release of the holder's server. Absent in a cluster that was never upgraded. */

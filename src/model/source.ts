@@ -8,10 +8,14 @@ export const sourceKey = 'source';
 
 export interface SourceStatus {
   readonly host: string;
+  /** The primary is in recovery too. */
+  readonly physical?: true;
   /** Absent while replication from the source does not run. */
   readonly lagSeconds?: number;
   /** When the source last answered the primary's agent, ms since 1970. */
   readonly seenAt?: number;
   /** How many of the transactions that it had then are not applied. */
   readonly missing?: number;
+  /** The same in bytes of WAL, for a physical standby. */
+  readonly missingBytes?: number;
 }

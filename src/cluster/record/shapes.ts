@@ -75,6 +75,7 @@ export const isClaimEntry = entryGuard<ClaimEntry>({
   unproved: z.optional(line),
   elected: z.optional(line),
   announces: z.optional(z.literal(true)),
+  standby: z.optional(z.literal(true)),
   lostAt: z.optional(line),
   version: z.optional(line),
   baseGtid: position,

@@ -66,6 +66,8 @@ export interface Claim {
   readonly because: string;
   /** The primary claims for itself. */
   readonly reclaims?: true;
+  /** Absent: as in the epoch before. */
+  readonly standby?: boolean;
   /** An operator has given up commits that this server may lack. */
   readonly givesUp?: boolean;
   readonly elected?: NonNullable<ClaimEntry['elected']>;
@@ -94,10 +96,14 @@ export const settledNow = (
 /**
  * The GTID set that any later primary must have. A primary that goes on keeps its old one: only it has the newer writes, and
  * requiring them would bar every successor until it has caught up. But a lossless epoch vouches for all earlier commits, and
- * its own witnesses know nothing of those.
+ * its own witnesses know nothing of those. Nor may a successor lack what preceded a cutover.
  */
-const baseOf = ({ local }: RoleInput, top: ClaimEntry, { reclaims }: Claim, isLossless: boolean): string =>
-  reclaims && !isLossless ? top.baseGtid : local.executed;
+const baseOf = (
+  { local }: RoleInput,
+  top: ClaimEntry,
+  { reclaims, standby }: Claim,
+  isLossless: boolean,
+): string => (reclaims && !isLossless && standby === undefined ? top.baseGtid : local.executed);
 
 export const claimOf = (
   input: RoleInput,
@@ -128,6 +134,7 @@ export const claimOf = (
         ...(unproved === undefined || input.durability === undefined ? {} : { unproved }),
         ...(elected === undefined ? {} : { elected }),
         ...(announces && { announces }),
+        ...((claim.standby ?? top.standby) && { standby: true }),
         ...(lostAt === undefined ? {} : { lostAt: new Date(lostAt).toISOString() }),
         ...(input.release === undefined ? {} : { version: input.release }),
         baseGtid: baseOf(input, top, claim, lossless !== undefined),

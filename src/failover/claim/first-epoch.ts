@@ -122,6 +122,7 @@ const claim = (input: RoleInput, entry: VotersEntry, epoch: number, because: str
     recoveries: settledNow(input, lastKnown(input.roles)?.value),
     reason: reasonOf(input.local),
     ...(input.local.adopted ? { adopted: true } : {}),
+    ...(input.local.copiesSource && { standby: true }),
     terms: holderTerms(),
     ...durabilityOf(input, entry),
     baseGtid: input.local.executed,

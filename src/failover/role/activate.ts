@@ -8,6 +8,7 @@ import { showDuration } from '../../lib/quantity.ts';
 import { defaultTerms } from '../../model/lease.ts';
 import type { ClaimEntry, RoleRecord, VotersEntry } from '../../model/roles.ts';
 import { unapplied } from '../claim/claimant.ts';
+import { decideCutover } from '../claim/cutover.ts';
 import { unproved } from '../claim/proved.ts';
 import { decideReclaim } from '../claim/reclaim.ts';
 import { overrule, untilRecoveryRests } from '../election/decide.ts';
@@ -158,7 +159,9 @@ export const decidePrimary = (
   if (local.open) {
     const noted = phase === 'open';
     if (order !== undefined && noted) return { kind: 'resign', order, because: ordered };
-    const change = noted ? decideChange(input, record, entry, top) : undefined;
+    const change = noted
+      ? (decideCutover(input, record, entry, top) ?? decideChange(input, record, entry, top))
+      : undefined;
     return decideReclaim(input, record, entry, top) ?? change ?? { kind: 'serve', epoch, noted };
   }
   if (!local.reachable) return admit(epoch);

@@ -86,12 +86,14 @@ export const serverReport = declareReport('A replicated database server', {
   source: z
     .object({
       host: z.string(),
+      physical: z.literal(true).exactOptional(),
       lagSeconds: z.number().exactOptional(),
       seenAt: z.number().exactOptional(),
       missing: z.number().exactOptional(),
+      missingBytes: z.number().exactOptional(),
     })
     .describe(
-      "on a standby's primary: its source, its lag, when that last answered, and how many transactions were missing then",
+      "on a standby's primary: its source, its lag, when that last answered, and how many transactions or bytes were missing then",
     ),
 });
 

@@ -32,6 +32,10 @@ export interface LocalServer {
   readonly restored?: string;
   /** The server is empty because there has never been a backup for the cluster to begin with. */
   readonly unpreceded?: true;
+  /** Its data is a physical copy of a source, so a cluster that begins with it is a standby. */
+  readonly copiesSource?: true;
+  /** `agent cutover` has ordered the holder of `epoch` to end it. */
+  readonly cutover?: { readonly epoch: number; readonly standby: boolean };
   /** The server is allowed to listen on the network, and does. */
   readonly reachable: boolean;
   /** Whether everything it received from its old master is applied (the activation rule). */

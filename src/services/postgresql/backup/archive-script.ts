@@ -59,7 +59,7 @@ is_disk_short() {
 hold() {
   local turn=0
   while [ -e standby.signal ]; do
-    [[ $name != *.history ]] || return 0
+    [[ $name != *.history && ! -e $notes.standby ]] || return 0
     if (( turn++ % 10 == 0 )); then
       is_archived && return 0
       is_disk_short && echo "$name is not in the repository, but this standby has no room to keep it" && return 0

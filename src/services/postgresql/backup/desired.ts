@@ -1,18 +1,24 @@
 /** What backups add to a PostgreSQL service: their stages, and what comes before a new database. Pure. */
 
+import type { BaseFacts } from '../../../engine/profile/profile.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { backupUnitOf, locationOf } from '../../../model/repository.ts';
 import type { DesiredStage, PackageWant, Want } from '../../../model/want.ts';
+import { textFile } from '../../common/desired-files.ts';
 import { sideStage } from '../../common/desired-stage.ts';
 import { timerRemoval, timerWants, unitPathOf } from '../../common/desired-timer.ts';
 import { beginOfRewind } from '../../common/replication/rewind.ts';
+import { activeEpoch } from '../cluster/reports.ts';
 import type { Input } from '../options.ts';
+import { isPhysical } from '../standby/link.ts';
+import { archiveNotesOf } from './archive-script.ts';
 import { backedOf } from './backed.ts';
 import { beginFiles, beginWants, begunWants } from './desired-begin.ts';
 import { serverLeaves, serverRemoval, serverWants } from './desired-server.ts';
 import { archiveScriptFile, settingsWant } from './desired-settings.ts';
 import { repositoryWants, timerFilesOf, timers, turnWants } from './desired-timers.ts';
 import type { BackupsSeen } from './observe.ts';
+import type { Backed } from './options.ts';
 import { configPathOf, repositoryOf } from './options.ts';
 
 export const pgbackrest: PackageWant = {
@@ -21,6 +27,14 @@ export const pgbackrest: PackageWant = {
   source: "Debian's, Ubuntu's and the PostgreSQL project's repositories have it",
   because: 'options.backup asks for it',
 };
+
+const forStandby = (want: Want): Want =>
+  want.kind === 'refuse'
+    ? {
+        ...want,
+        remedy: 'a new standby needs an empty repository that it can read: set backup.target or backup.name',
+      }
+    : want;
 
 /** For an empty data directory. `create` makes a new database, and is reached only if there is no backup. */
 export const beforeCreating = (
@@ -33,11 +47,38 @@ export const beforeCreating = (
   if (backed === undefined) return create;
   const settings = settingsWant(backed, facts);
   if (settings.kind !== 'file') return [settings];
-  const backup = { ...backed.backup, begin: beginOfRewind(facts) ?? backed.backup.begin };
+  // A physical standby's data comes from its source. A repository with backups may be the source's, and is refused.
+  const begin = beginOfRewind(facts) ?? (isPhysical(input) ? undefined : backed.backup.begin);
+  const backup = { ...backed.backup, begin };
   const first = beginWants({ ...backed, backup }, settings, seen ?? { timers: [] }, facts.at.wall);
   const isHeld = first.some(({ kind }) => kind === 'wait' || kind === 'refuse');
-  return [pgbackrest, settings, ...first, ...(isHeld ? [] : create)];
+  return [
+    pgbackrest,
+    settings,
+    ...(isPhysical(input) ? first.map(forStandby) : first),
+    ...(isHeld ? [] : create),
+  ];
 };
+
+/** pgBackRest needs the writable primary, which a physical standby lacks. Until the record is read, the option stands for it. */
+export const takesNoBackups = (input: Input, facts: BaseFacts): boolean =>
+  input.options.replication === true &&
+  (activeEpoch(facts) === undefined ? isPhysical(input) : activeEpoch(facts)?.standby === true);
+
+const standbyMark = ({ server }: Backed): string => `${archiveNotesOf(server)}.standby`;
+
+const standbyWants = (backed: Backed, facts: Facts, seen: BackupsSeen): readonly Want[] => [
+  ...begunWants(backed.service),
+  pgbackrest,
+  settingsWant(backed, facts),
+  archiveScriptFile(backed, facts),
+  ...(activeEpoch(facts) === undefined
+    ? []
+    : [
+        { ...textFile(standbyMark(backed), '', 'a standby archives nothing'), lasting: true } as const,
+        ...seen.timers.flatMap((timer) => timerRemoval(timerFilesOf(backed.service, timer))),
+      ]),
+];
 
 /** Stages of their own, so that no problem with backups holds up the server or its dependents. */
 export const backupStages = (
@@ -57,6 +98,8 @@ export const backupStages = (
             dependsOn: after,
           },
         ];
+  if (backed !== undefined && takesNoBackups(input, facts))
+    return stage('backups', hasData ? [] : [service], standbyWants(backed, facts, seen));
   const proofs =
     backed?.backup.verify === undefined
       ? stage('proofs', [], seen.timers.includes('proof') ? timerRemoval(timerFilesOf(service, 'proof')) : [])
@@ -77,6 +120,9 @@ export const backupStages = (
   }
   const wants = [
     ...begunWants(service),
+    ...(backed.isMember
+      ? [{ kind: 'absent', path: standbyMark(backed), because: 'the cluster archives its WAL' } as const]
+      : []),
     pgbackrest,
     settingsWant(backed, facts),
     ...(backed.isMember ? [archiveScriptFile(backed, facts)] : []),

@@ -12,7 +12,7 @@ import type { Observed } from '../observed.ts';
 import type { PostgresqlOptions } from '../options.ts';
 import { backedOf } from './backed.ts';
 import { checkBackups } from './check.ts';
-import { backupLeaves, backupStages } from './desired.ts';
+import { backupLeaves, backupStages, takesNoBackups } from './desired.ts';
 import { rewindStages } from './desired-rewind-member.ts';
 import { certificateSourceOf } from './desired-server.ts';
 import { observeBackups } from './observe.ts';
@@ -47,7 +47,7 @@ export const withBackups = (server: Postgresql): Postgresql => ({
   publish: (input, observed, facts) => {
     const own = server.publish(input, observed, facts);
     const backed = backedOf(input);
-    if (!backed?.isMember) return own;
+    if (!backed?.isMember || takesNoBackups(input, facts)) return own;
     const fields = {
       ...own,
       ...observed.backups?.shared,
@@ -62,7 +62,7 @@ export const withBackups = (server: Postgresql): Postgresql => ({
   },
   check: async (input, base, ports, ctx, seen) => {
     const [own, backed] = [await server.check(input, base, ports, ctx, seen), backedOf(input)];
-    if (backed === undefined) return own;
+    if (backed === undefined || takesNoBackups(input, base)) return own;
     const peers = backed.isMember ? [...backupPeersOf(base.peers, input.service).values()] : [];
     return [...own, ...(await timed(input.service, () => checkBackups(backed, ports.files, base.at, peers)))];
   },

@@ -18,6 +18,7 @@ import type { Input } from '../options.ts';
 import type { Binaries } from '../places.ts';
 import { account, placesOf } from '../places.ts';
 import { olderWalFunction } from '../slots/older-wal-script.ts';
+import { candidatesIn, sourceConninfo, whyNoCandidate } from '../standby/link.ts';
 import { conninfoOf } from './connection.ts';
 import { progressLine } from './fill-output.ts';
 import type { Fill, MemberFile } from './observed.ts';
@@ -105,6 +106,7 @@ export const orderWants = (
   pass: Pass,
   how: Pick<Fill, 'method' | 'keeps' | 'saves'>,
   because: string,
+  origin: Pick<MemberFile, 'adopted' | 'copiesSource'> = {},
 ): readonly Want[] => {
   const { input, facts, observed } = pass;
   const next: MemberFile = {
@@ -113,6 +115,7 @@ export const orderWants = (
     incarnation: incarnationOf(facts, observed) ?? '',
     server: uniqueOf(facts, 'fill').toString('hex'),
     phase: 'member',
+    ...origin,
     fill: {
       ...how,
       of: memberOf(observed)?.server ?? '',
@@ -164,8 +167,43 @@ const withdrawWants = (pass: Pass): readonly Want[] => {
   ];
 };
 
+/** The first data of a physical standby. */
+const sourceCopyWants = (
+  pass: Pass,
+  bin: string,
+  { server, tries }: { readonly server: string; readonly tries: number },
+  waiting: (because: string) => Want,
+): readonly Want[] => {
+  const { stage, input, facts, observed } = pass;
+  const outside = observed.cluster?.outside;
+  const donors = candidatesIn(outside?.servers ?? []);
+  const from = donors[tries % donors.length]?.host;
+  if (from === undefined)
+    return [
+      {
+        ...waitFor('barrier', 'the source can give a copy', ['the source'], whyNoCandidate(input, outside)),
+        due: facts.at.mono + retryMs,
+      },
+    ];
+  const because = `it comes from ${from}`;
+  return [
+    stopUnit(stage, placesOf(input).unit, 'its data is replaced'),
+    noteStep(
+      pass,
+      fillNote(input.service).write({ server, tries: tries + 1, at: facts.at.wall, from }),
+      because,
+    ),
+    ...runWants(pass, [bin, 'copy', sourceConninfo(input, from), ''], because),
+    waiting(because),
+  ];
+};
+
 /** Carries out the order. Each try takes the next donor. */
-export const fillWants = (pass: Pass, { bin }: Binaries, { server, fill }: MemberFile): readonly Want[] => {
+export const fillWants = (
+  pass: Pass,
+  { bin }: Binaries,
+  { server, fill, copiesSource }: MemberFile,
+): readonly Want[] => {
   const { stage, input, facts, observed } = pass;
   const [{ unit }, { fillUnit }] = [placesOf(input), memberPlacesOf(input)];
   const noted = fillNote(input.service).read(facts.state);
@@ -181,6 +219,7 @@ export const fillWants = (pass: Pass, { bin }: Binaries, { server, fill }: Membe
     return [waiting(`it comes from ${last?.from}${copied ? `: ${showProgress(copied, sinceMs)}` : ''}`)];
   if (sinceMs < retryMs * Math.min(tries, 12))
     return [waiting(`the last try has ended: ${error || `see journalctl -u ${fillUnit}`}`)];
+  if (copiesSource) return sourceCopyWants(pass, bin, { server, tries }, waiting);
   const [donors, primary] = [donorsOf(input, facts), holderReport(input, facts)];
   // Until pg_rewind has begun the data is whole, whatever has ended the tries before.
   const rewinds = fill?.method === 'rewind' && !isRewinding;

@@ -31,7 +31,7 @@ const ruleOf = (pass: Pass, server: ServerState | undefined, isPending: boolean)
   if (isHolder(facts, member?.server)) {
     if (lastKnown(facts.roles)?.value.voters.at(-1)?.members.length === 1)
       return free('no other host depends on it');
-    return server.raised.length > 0 && !isPending
+    return server.raised.length > 0 && !isPending && server.leads === undefined
       ? free('only its own restart lowers a limit')
       : { restart: 'held', restartBecause: 'it is the primary: switch over first (agent switchover)' };
   }
@@ -42,8 +42,9 @@ const ruleOf = (pass: Pass, server: ServerState | undefined, isPending: boolean)
 };
 
 /** The limits that a restart would change: the start takes them from the primary's WAL. */
-const limitsAgainst = ({ input, facts }: Pass, { limits, raised }: ServerState) => {
-  const primary = holderReport(input, facts);
+const limitsAgainst = ({ input, facts, observed }: Pass, { limits, raised }: ServerState) => {
+  const primary =
+    holderReport(input, facts) ?? observed.cluster?.outside?.servers.find(({ readOnly }) => !readOnly);
   const excess = (name: string): number =>
     Number(limits[name]) - Number(primary?.readOnly === false ? primary.limits[name] : undefined);
   return {

@@ -26,6 +26,8 @@ import {
 import { refuse, waitFor } from '../../common/wants.ts';
 import type { Observed } from '../observed.ts';
 import type { Input } from '../options.ts';
+import { sourceStages } from '../standby/desired.ts';
+import { asPhysicalStandby, copyWants, standbyDriver } from '../standby/desired-role.ts';
 import { checkpointStages } from './desired-checkpoint.ts';
 import { heartbeatStages } from './desired-delay.ts';
 import { drillStages } from './desired-drill.ts';
@@ -79,10 +81,12 @@ const driverOf = (context: Present & Pass): ReplicationDriver => {
     open: (decision) => promotionWants(context, decision),
     serve: (decision) => serveWants(context, decision),
     follow: (decision) => followWants(context, decision),
+    ...standbyDriver(context),
   };
 };
 
-const decide = ({ facts, observed, member, server, role }: Present): RoleDecision => {
+const decide = (present: Present): RoleDecision => {
+  const { facts, observed, member, server, role } = present;
   if (
     server.isMember &&
     isPromoting(observed) &&
@@ -97,7 +101,7 @@ const decide = ({ facts, observed, member, server, role }: Present): RoleDecisio
     );
   const unfit = member.phase === 'single' ? tablespaceProblem(server) : undefined;
   if (unfit !== undefined) return refuse(unfit.because, unfit.remedy);
-  const decision = decideRole(role);
+  const decision = asPhysicalStandby(present, decideRole(role));
   // A single server's unit would only start it writable again.
   return decision.kind === 'close' && !server.isMember
     ? { kind: 'admit', because: decision.because }
@@ -107,8 +111,11 @@ const decide = ({ facts, observed, member, server, role }: Present): RoleDecisio
 /** A sender that has yet to reload the names can only pass on acknowledgements of WAL that is flushed by now. */
 const primaryOf = (present: Present): Primary | undefined => {
   const { input, facts, server, role } = present;
-  const shutOut = server.standbyNames === quorumNames(present) ? mutedVoters(input, facts) : [];
-  return server.readOnly ? undefined : { role, state: { shutOut, sendsTo: [], position: server.executed } };
+  const shutOut =
+    server.leads !== undefined || server.standbyNames === quorumNames(present)
+      ? mutedVoters(input, facts)
+      : [];
+  return !role.local.open ? undefined : { role, state: { shutOut, sendsTo: [], position: server.executed } };
 };
 
 export const roleWants = (pass: Pass, present: Present | string) => {
@@ -132,7 +139,8 @@ export const roleWants = (pass: Pass, present: Present | string) => {
     resign: decision.kind === 'resign' ? driver(resignStage(service)).resign(decision) : [],
     inSync: inSyncWants(pass.input, pass.facts, primaryOf(present)),
     close: fencingStageWants(decision, driver(closeStage(service))) ?? [],
-    wants: roleStageWants(service, decision, driver(pass.stage)),
+    wants:
+      copyWants({ ...present, ...pass }, decision) ?? roleStageWants(service, decision, driver(pass.stage)),
   };
 };
 
@@ -171,6 +179,7 @@ export const memberStages = (input: Input, facts: Facts, observed: Observed): re
           ...drillStages(present),
           ...heartbeatStages(present),
         ]),
+    ...sourceStages(input, facts, observed),
     ...coordinatorStages(input, facts),
     ...effectStages(input, facts, isClosed(input, serverOf(observed)) ? asStandby(view) : view),
     ...returnedStages(input.service, facts),

@@ -20,6 +20,8 @@ import { observe } from '../observe.ts';
 import { defaultsOf, type Observed } from '../observed.ts';
 import type { Input, PostgresqlOptions } from '../options.ts';
 import { placesOf } from '../places.ts';
+import { physicalProblems } from '../standby/link.ts';
+import { publishSource, sourceVerdicts } from '../standby/verdict.ts';
 import { isTuned } from '../tuning.ts';
 import { verdicts } from '../verdicts.ts';
 import { cancelsLately } from './cancelled-commits.ts';
@@ -33,7 +35,7 @@ import { divergence, positions } from './position.ts';
 import { presentOf, publishMember } from './present.ts';
 import { startFiles } from './program.ts';
 import { assessRebuild } from './rebuild.ts';
-import { isClosed, memberOf, serverOf, viewOf } from './reports.ts';
+import { isClosed, isStandbyCluster, memberOf, serverOf, viewOf } from './reports.ts';
 import { isWritable, readBasicState } from './server-state.ts';
 import { fencingOf } from './steps.ts';
 import { memberProblems } from './validate.ts';
@@ -70,7 +72,8 @@ const primary: PrimaryOperations<PostgresqlOptions, Observed> = {
             { service: input.service, fencing: 'strict' },
             facts,
             viewOf(observed),
-            opened,
+            // The poll takes a standby's primary for writable, and no fence would end that.
+            isStandbyCluster(facts) || serverOf(observed)?.leads !== undefined ? undefined : opened,
             fencingOf(input),
           ),
     readEffectiveOptions: async (input) => ({ input }),
@@ -114,7 +117,7 @@ const tuningWarning = (input: Input, observed: Observed) => {
 export const replicated = ({ alone: _, ...single }: Postgresql): Postgresql => ({
   ...single,
   votes: true,
-  validate: (input) => [...single.validate(input), ...memberProblems(input)],
+  validate: (input) => [...single.validate(input), ...memberProblems(input), ...physicalProblems(input)],
   advise: ({ options }) => actionAdvice(options.actions),
   render: (input, sample) => [...single.render(input, sample), ...startFiles(input)],
   observe: observeMember,
@@ -123,6 +126,7 @@ export const replicated = ({ alone: _, ...single }: Postgresql): Postgresql => (
     ...publishMember(input, observed, facts),
     ...publishEquipment(input.service, facts, observed.cluster?.equipment, serverOf(observed)),
     ...publishVerification(input, facts, observed),
+    ...publishSource(input, observed),
   }),
   check: (input, base, ports, ctx, seen) =>
     timed(input.service, async () => {
@@ -145,6 +149,7 @@ export const replicated = ({ alone: _, ...single }: Postgresql): Postgresql => (
         ...memberVerdicts(input, base, observed).map((one) =>
           one.check === 'durability' ? { ...one, ...cancelled } : one,
         ),
+        ...sourceVerdicts(input, observed),
         await checkDisk(ports.files, placesOf(input).data, 'fail'),
       ];
     }),

@@ -15,6 +15,7 @@ import type { Observed } from '../observed.ts';
 import type { Input } from '../options.ts';
 import type { Binaries } from '../places.ts';
 import { placesOf } from '../places.ts';
+import { observeSource } from '../standby/observe.ts';
 import { wasCancelled } from './cancelled-commits.ts';
 import { conninfoOf } from './connection.ts';
 import { observeEquipment } from './equipment.ts';
@@ -24,7 +25,7 @@ import { parseMemberFile } from './observed.ts';
 import { memberPlacesOf } from './places.ts';
 import { parseLsn } from './position.ts';
 import { needsAnswer } from './rejoin.ts';
-import { holderReport, isClosed } from './reports.ts';
+import { holderReport, inProtocol, isClosed } from './reports.ts';
 import { returnedOf } from './returned.ts';
 import { readServerState } from './server-state.ts';
 import { certificateSource } from './verification.ts';
@@ -125,7 +126,9 @@ export const observeMember = async (
   const isOther =
     single.unit.kind === 'known' &&
     (single.unit.value.active !== 'active' || (single.unit.value.startedAt ?? 0) > at.wall);
+  const outside = await observeSource(input, base, ports, { files, server: first.server }, single.binaries);
   const cluster = {
+    ...outside,
     files,
     isFilling,
     certificate: single.tls && (await readCertificate(input, base, ports.files)),
@@ -150,4 +153,5 @@ export const observeMember = async (
 const isCalm = (input: Input, base: BaseFacts, server: Reading<ServerState>): boolean =>
   server.kind === 'known' &&
   !isClosed(input, server.value) &&
-  (!server.value.readOnly || (server.value.streams && holderReport(input, base)?.readOnly === false));
+  (!inProtocol(server.value).readOnly ||
+    (server.value.streams && holderReport(input, base)?.readOnly === false));

@@ -31,6 +31,8 @@ export interface MemberFile {
   readonly adopted?: true;
   /** The adopted data comes from a backup. */
   readonly restored?: true;
+  /** The adopted data is a physical copy of the source. */
+  readonly copiesSource?: true;
   readonly fill?: Fill;
 }
 
@@ -50,6 +52,8 @@ export interface BasicState {
   /** Undefined unless it streams or holds WAL back. */
   readonly lagSeconds: number | undefined;
   readonly isReplayPaused: boolean;
+  /** It is the primary of a physical standby, and has been since this position. */
+  readonly leads?: string;
   /** Its recovery_min_apply_delay, if it has one. */
   readonly delaySeconds?: number;
   /** It has delayed WAL left. PostgreSQL starts a receiver only after that, so it follows although it may not stream. */
@@ -74,6 +78,10 @@ export interface ServerState extends BasicState {
   readonly oldestWal: bigint;
   /** How far it has received since its start. */
   readonly received?: bigint;
+  /** Of the last commit that it has replayed, s. */
+  readonly commitAge?: number;
+  /** A physical standby keeps WAL here. */
+  readonly hasStandbySlots?: boolean;
   readonly segmentBytes: bigint;
   readonly receives: boolean;
   /** It has found no more WAL to replay, and no receiver runs. */
@@ -144,6 +152,34 @@ export interface MemberCertificate {
   readonly trust: string | undefined;
 }
 
+/** A server of a physical standby's source. */
+export interface SourceServer
+  extends Pick<ServerState, 'system' | 'executed' | 'readOnly' | 'streams' | 'limits'> {
+  readonly host: string;
+  readonly leads: string | null;
+  readonly isReader: boolean;
+  /** From where it keeps WAL for this cluster. */
+  readonly keepsFrom: string | null;
+}
+
+export interface Survey {
+  readonly servers: readonly SourceServer[];
+  readonly failures: readonly { readonly host: string; readonly because: string }[];
+}
+
+export interface Outside extends Survey {
+  /** The furthest position at which the source was seen, and when it last answered, Unix ms. */
+  readonly contact?: { readonly at: number; readonly end: bigint } | undefined;
+}
+
+export interface CutoverOrder {
+  readonly v: 1;
+  readonly epoch: number;
+  readonly standby: boolean;
+  /** Unix ms. A command that was killed leaves no order for later. */
+  readonly until: number;
+}
+
 export interface MemberSeen {
   /** Absent while TLS is off. */
   readonly certificate?: MemberCertificate | undefined;
@@ -154,6 +190,9 @@ export interface MemberSeen {
   /** It has let a login time out. */
   readonly isSilent?: boolean;
   readonly isFilling: boolean;
+  /** Only on the host that follows or copies a physical source. */
+  readonly outside?: Outside;
+  readonly cutover?: CutoverOrder;
   /** Absent until it has been read, and while the server does not answer. */
   readonly equipment?: Equipment | undefined;
   /** Only a former primary that has WAL of its own: whether clients had cancelled waiting commits, if its log tells. */

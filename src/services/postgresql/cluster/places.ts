@@ -1,5 +1,6 @@
 /** The files of a cluster's member. None is in the data directory, which copies and backups take along. Pure. */
 
+import { runtimeDirectory } from '../../../model/places.ts';
 import { unitNameOf } from '../../../model/program.ts';
 import type { Input } from '../options.ts';
 import { placesOf, socketOf } from '../places.ts';
@@ -22,6 +23,11 @@ export const checkpointSession = 'hostkeel checkpoint';
 
 /** A setting by which a standby in another region tells a read replica from a voter. */
 export const readerSetting = 'hostkeel.reader';
+
+/** Marks the primary of a physical standby. Its value is the position at which it became that. */
+export const leadSetting = 'hostkeel.leads';
+/** Begins the slots that physical standbys keep on their source. */
+export const standbySlotPrefix = 'hostkeel__standby_';
 
 export const memberPlacesOf = (input: Input) => {
   const { folder, settings, socket } = placesOf(input);
@@ -51,6 +57,8 @@ export const memberPlacesOf = (input: Input) => {
     lowering: `${runtime}.lowering`,
     limits: `${runtime}.limits`,
     fillError: `${runtime}.error`,
+    /** The order of `agent cutover`, where only root can write. */
+    cutover: `${runtimeDirectory}/${input.service}.cutover.json`,
     target: { socket: socketOf(input), replication: true } as const,
   };
 };

@@ -86,6 +86,9 @@ const lacks: Gtids['lacks'] = (a, b) => {
 
 export const positions: Gtids = { lacks, contains: (a, b) => lacks(a, b)?.length === 0 };
 
+export const isFurther = (a: string, b: string): boolean =>
+  positions.contains(a, b) && !positions.contains(b, a);
+
 /** What a server has outside the history of a writable primary, whose own timeline has grown since its report. */
 export const divergence = (own: string, primary: string): readonly string[] | undefined => {
   const tip = tipOf(primary);

@@ -29,6 +29,7 @@ import { isFresh } from './rejoin.ts';
 import {
   activeEpoch,
   incarnationOf,
+  inProtocol,
   isHolder,
   isPromoting,
   memberDiskOf,
@@ -93,7 +94,7 @@ const standbyOf = (
 });
 
 const reportOf = (seen: Omit<Present, 'role'>) => {
-  const { input, facts, member, server } = seen;
+  const [{ input, facts, member }, server] = [seen, inProtocol(seen.server)];
   const [record, opened] = [lastKnown(facts.roles)?.value, activeEpoch(facts)];
   const isStandby =
     opened !== undefined &&
@@ -102,10 +103,13 @@ const reportOf = (seen: Omit<Present, 'role'>) => {
     server.readOnly;
   const self = lastKnown(facts.identity)?.value.instance;
   const fenced = server.readOnly ? lastHeld(facts, member.server) : undefined;
+  const wanted = wantedDurability({ option: input.options.durability, fencing: 'strict' }, record);
+  const waits =
+    server.leads === undefined ? server.standbyNames !== '' && server.commitsWait : wanted === 'lossless';
   const report: DurabilityReport = {
-    wanted: wantedDurability({ option: input.options.durability, fencing: 'strict' }, record),
+    wanted,
     capable: true,
-    commits: !server.readOnly && server.standbyNames !== '' && server.commitsWait ? 'lossless' : 'async',
+    commits: !server.readOnly && waits ? 'lossless' : 'async',
     acknowledges:
       server.streams &&
       record?.voters.at(-1)?.members.some(({ instance }) => instance === self) === true &&
@@ -147,8 +151,8 @@ export const presentOf = (input: Input, facts: Facts, observed: Observed): Prese
   if (reading?.kind !== 'known')
     return `the server's state (${observed.cluster?.isDown ? 'it is not up yet' : reading?.because})`;
   if (!start) return 'the unit of the server';
-  const server = withPendingSource(reading.value, observed);
-  const seen = { input, facts, observed, member, server };
+  const seen = { input, facts, observed, member, server: withPendingSource(reading.value, observed) };
+  const server = inProtocol(seen.server);
   const { report, passive } = reportOf(seen);
   const opening = activationIn(facts.state, service);
   const declined =
@@ -167,6 +171,8 @@ export const presentOf = (input: Input, facts: Facts, observed: Observed): Prese
       start,
       adopted,
       ...(member.restored && { restored: 'restored from a backup' }),
+      ...(member.copiesSource && { copiesSource: true, restored: 'copied from the source' }),
+      ...(observed.cluster?.cutover && { cutover: observed.cluster.cutover }),
       reachable: server.isMember,
       received: server.isDrained || !server.readOnly ? 'applied' : 'pending',
       receives: server.receives,
@@ -219,7 +225,9 @@ const recoversFromRewind = (input: Input, facts: Facts, observed: Observed): boo
 const ofPrimary = (present: Present): Published => {
   const { facts, server } = present;
   const list = lastKnown(facts.roles)?.value.voters.at(-1);
-  const isInForce = list !== undefined && ['', quorumNames(present)].includes(server.standbyNames);
+  const isInForce =
+    list !== undefined &&
+    (server.leads !== undefined || ['', quorumNames(present)].includes(server.standbyNames));
   return memberReport.write({
     oldestWal: String(server.oldestWal),
     admitsReplicas: server.hasReplicator,
@@ -228,7 +236,7 @@ const ofPrimary = (present: Present): Published => {
 };
 
 const ofServer = (present: Present): Published => {
-  const { input, facts, server, role } = present;
+  const [{ input, facts, role }, server] = [present, inProtocol(present.server)];
   const { report, counted, passive } = reportOf(present);
   const { version = '', blank, received, declined } = role.local;
   const { readOnly, streams, lagSeconds, system, limits } = server;
@@ -250,7 +258,7 @@ const ofServer = (present: Present): Published => {
       ...(server.isReplayPaused && { halted: 'stopped' }),
       // No client can keep the server from stopping.
       ...(inquiry && { blockers: { id: inquiry.id, found: [], behind: (lagSeconds ?? 0) > stallSeconds } }),
-      ...(!readOnly && { checkpoint: checkpointReport(present) }),
+      ...(!present.server.readOnly && { checkpoint: checkpointReport(present) }),
       ...(readOnly && { held: role.paused === true, leased: facts.lease?.kind === 'held' }),
     }),
     ...memberReport.write({ system, limits }),
@@ -259,7 +267,7 @@ const ofServer = (present: Present): Published => {
 };
 
 const replicaOf = ({ server, role, observed }: Present): OwnServer['replica'] =>
-  server.readOnly
+  !role.local.open
     ? {
         passive: role.local.passive,
         streams: server.streams,

@@ -28,6 +28,7 @@ import { isFresh } from './rejoin.ts';
 import {
   holderReport,
   incarnationOf,
+  inProtocol,
   isHolder,
   memberDiskOf,
   memberOf,
@@ -45,7 +46,7 @@ const objectionsOf = (
   server: ServerState | undefined,
 ): readonly Objection[] => {
   const { pauses, writes, moving, primaryIsWritable, majority, others } = objectionsFrom;
-  const own = writes(scope, server?.readOnly === false);
+  const own = writes(scope, server !== undefined && !inProtocol(server).readOnly);
   if (own.length > 0) return [...pauses(scope), ...own];
   const isNeeded =
     !isReader(input.config, scope.facts) &&

@@ -6,7 +6,7 @@ import { currentNote, unattachedNote, witnessNote } from '../../common/replicati
 import type { Observed } from '../observed.ts';
 import type { Input } from '../options.ts';
 import type { MemberFile, ServerState } from './observed.ts';
-import { collide, divergence, isSameTimeline, showLsn, spansOf, tipOf } from './position.ts';
+import { collide, divergence, isFurther, isSameTimeline, showLsn, spansOf, tipOf } from './position.ts';
 import type { HolderReport } from './reports.ts';
 import { memberOf, serverOf, witnessNoteOf } from './reports.ts';
 import { hasCaughtUp, isStray } from './testimony.ts';
@@ -52,6 +52,8 @@ export const obstacleOf = (
   if (member.phase === 'blank') return { kind: 'copy', because: 'this server is blank' };
   if (server.system !== primary.system)
     return { kind: 'errant', because: "its data comes from another initdb than the primary's" };
+  // It has more of the source, which its primary has yet to receive.
+  if (primary.entry.standby && isFurther(server.executed, primary.executed)) return undefined;
   const errant = divergence(server.executed, primary.executed) ?? [];
   if (errant.length > 0) {
     const because = `the primary lacks this server's ${errant.join(', ')}`;
@@ -61,7 +63,8 @@ export const obstacleOf = (
     if (!wasHandedOver(input, facts, member))
       return { kind: 'errant', because: `${because}, which may hold acknowledged commits` };
     return {
-      kind: collide(server.executed, primary.executed) ? 'copy' : 'rewind',
+      // pg_rewind needs a checkpoint that a standby's primary cannot make.
+      kind: primary.entry.standby || collide(server.executed, primary.executed) ? 'copy' : 'rewind',
       because: `${because}, which no replica has acknowledged`,
     };
   }

@@ -111,6 +111,23 @@ export const isPromoting = (observed: Observed): boolean =>
 export const isClosed = ({ options }: Input, server: BasicState | undefined): boolean =>
   server?.isClosed === true || (server?.isUnused === true && options.source?.replication === 'logical');
 
+/** The primary of a physical standby stays in recovery. To the protocol it is writable, and replicates from no member. */
+export const inProtocol = <T extends BasicState>(server: T): T =>
+  server.leads === undefined
+    ? server
+    : {
+        ...server,
+        readOnly: false,
+        source: undefined,
+        streams: false,
+        lagSeconds: undefined,
+        isReplayPaused: false,
+      };
+
+/** By the highest claim, so that no primary is promoted after a demotion has begun. */
+export const isStandbyCluster = ({ roles }: BaseFacts): boolean =>
+  lastKnown(roles)?.value.writers.at(-1)?.standby === true;
+
 export const viewOf = (observed: Observed): ServerView => ({
   identity: memberOf(observed)?.server,
   unit: observed.unit,

@@ -10,7 +10,7 @@ import { placesOf } from '../places.ts';
 import { slotStateSql, syncSettings } from '../slots/state.ts';
 import { sourceIn } from './connection.ts';
 import type { BasicState, ServerState } from './observed.ts';
-import { checkpointSession, memberPlacesOf, replicator } from './places.ts';
+import { checkpointSession, leadSetting, memberPlacesOf, replicator, standbySlotPrefix } from './places.ts';
 import { earlier, historyName, parseLsn, positionAt, tipOf } from './position.ts';
 import { limitSettings } from './program.ts';
 import { roleSettings } from './role-settings.ts';
@@ -28,7 +28,7 @@ const progressQuery = `SELECT pg_is_in_recovery() AS standby, pg_last_wal_receiv
   CASE WHEN current_setting('recovery_min_apply_delay') <> '0' AND pg_is_in_recovery() THEN pg_is_wal_replay_paused() END AS paused,
   extract(epoch FROM now() - coalesce(pg_last_xact_replay_timestamp(), pg_postmaster_start_time())) AS age,
   to_regrole('hostkeel_closed') IS NOT NULL AS closed, NOT EXISTS (SELECT FROM pg_authid WHERE rolname !~ '^(postgres$|pg_|hostkeel_)') AS unused,
-  extract(epoch FROM current_setting('recovery_min_apply_delay')::interval) AS delay`;
+  extract(epoch FROM current_setting('recovery_min_apply_delay')::interval) AS delay, current_setting('${leadSetting}', true) AS leads`;
 
 const detailsQuery = `WITH settings AS (SELECT * FROM pg_settings) SELECT json_build_object(
   'version', split_part(current_setting('server_version'), ' ', 1),
@@ -47,11 +47,12 @@ const detailsQuery = `WITH settings AS (SELECT * FROM pg_settings) SELECT json_b
   'hasReplicator', EXISTS (SELECT FROM pg_authid WHERE rolname = '${replicator}' AND rolcanlogin AND rolreplication),
   'limits', (SELECT json_object_agg(name, setting::int) FROM settings WHERE name IN (${list(limitSettings)})),
   'raised', ARRAY(SELECT name FROM settings WHERE name IN (${list(limitSettings)}) AND source = 'command line'),
+  'hasStandbySlots', EXISTS (SELECT FROM pg_replication_slots WHERE slot_name ~ '^${standbySlotPrefix}'),
   'tablespaces', ARRAY(SELECT spcname FROM pg_tablespace WHERE spcname !~ '^pg_'),
   'slotState', ${slotStateSql},
   'idleSlots', ARRAY(SELECT json_build_object('name', slot_name, 'pinsRows', coalesce(xmin, catalog_xmin) IS NOT NULL AND current_setting('hot_standby_feedback')::bool)
     FROM pg_replication_slots WHERE (slot_name !~ '^hostkeel_' OR slot_type = 'logical') AND NOT active AND restart_lsn IS NOT NULL),
-  'slots', ARRAY(SELECT json_build_object('name', slot_name, 'from', restart_lsn) FROM pg_replication_slots WHERE slot_name ~ '^hostkeel_' AND slot_type = 'physical')
+  'slots', ARRAY(SELECT json_build_object('name', slot_name, 'from', restart_lsn) FROM pg_replication_slots WHERE slot_name ~ '^hostkeel_' AND slot_name !~ '^${standbySlotPrefix}' AND slot_type = 'physical')
 ) AS details, current_setting('config_file') AS config, pg_size_bytes(current_setting('wal_segment_size')) AS segment,
   current_setting('wal_block_size') AS page, to_regclass('hostkeel.drill') AS ledger`;
 
@@ -80,6 +81,7 @@ type Details = Pick<
   | 'idleSlots'
   | 'slotState'
   | 'tablespaces'
+  | 'hasStandbySlots'
 >;
 
 const ask = async (
@@ -122,6 +124,7 @@ const basicOf = (row: Row): BasicState => {
     lagSeconds: streams || holdsBack ? lagOf(row) : undefined,
     ...(delaySeconds > 0 && { delaySeconds }),
     ...(holdsBack && { holdsBack }),
+    ...(readOnly && row['leads'] ? { leads: String(row['leads']) } : {}),
     isFull: row['full'] === 't',
     // A delayed replay pauses only when its next commit is due.
     isReplayPaused: row['waits'] === 'RecoveryPause' || (holdsBack && row['paused'] === 't'),
@@ -137,8 +140,16 @@ export const readBasicState = async (
 ): Promise<BasicState> =>
   basicOf(Object.assign({}, ...(await ask(input, ports, ctx, startupQuery, progressQuery))));
 
+/** In the protocol's sense, so also the primary of a physical standby. */
 export const isWritable = async (input: Input, ports: ServicePorts, ctx: CallContext): Promise<boolean> =>
-  (await ask(input, ports, ctx, 'SELECT pg_is_in_recovery() AS standby'))[0]?.['standby'] === 'f';
+  (
+    await ask(
+      input,
+      ports,
+      ctx,
+      `SELECT pg_is_in_recovery() AND coalesce(current_setting('${leadSetting}', true), '') = '' AS standby`,
+    )
+  )[0]?.['standby'] === 'f';
 
 /** The startup process has found no more WAL, and no receiver runs. */
 const isIdle = (row: Row): boolean =>
@@ -227,6 +238,7 @@ export const readServerState = async (
     history,
     later: later.flat(),
     received: lsnIn(row, 'received'),
+    commitAge: Math.max(0, Math.floor(Number(row['age']))),
     oldestWal: segments.map((name) => segmentStart(name, BigInt(row['segment'] ?? 0))).reduce(earlier, end),
     segmentBytes: BigInt(row['segment'] ?? 0),
     receives,

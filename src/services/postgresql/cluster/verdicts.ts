@@ -15,22 +15,22 @@ import { lagMeasure } from '../../common/verdicts.ts';
 import type { Observed } from '../observed.ts';
 import type { Input } from '../options.ts';
 import type { BasicState, PrimaryAnswer, ServerState } from './observed.ts';
-import { divergence } from './position.ts';
+import { divergence, isFurther } from './position.ts';
 import { obstacleOf } from './rejoin.ts';
-import { activeEpoch, holderReport, memberOf } from './reports.ts';
+import { activeEpoch, holderReport, inProtocol, isStandbyCluster, memberOf } from './reports.ts';
 
 type Decided = Extract<RecordedRole, { readonly epoch: number }>;
 
 export const servingOf = (server: BasicState, role: RecordedRole): Serving => {
   const nothing = (because: string): Serving => ({ primary: false, replica: false, because });
-  const { readOnly, source, lagSeconds } = server;
+  const { readOnly, source, lagSeconds } = inProtocol(server);
   if (role.kind === 'writer')
     return readOnly
       ? nothing(`it holds epoch ${role.epoch} but is read-only`)
       : {
           primary: true,
           replica: false,
-          because: `it holds epoch ${role.epoch} and is writable`,
+          because: `it holds epoch ${role.epoch} and ${server.leads === undefined ? 'is writable' : 'follows its source'}`,
           ...(server.isFull && { full: true }),
         };
   if (!readOnly) return nothing('this server is writable, and holds no active epoch');
@@ -90,13 +90,14 @@ const errantWal = ({ role, errant, rejoins }: Checked): Finding => {
 };
 
 const readOnly = ({ server, role }: Checked): Finding => [
-  server.readOnly === (role.kind === 'replica') ? 'pass' : 'fail',
+  inProtocol(server).readOnly === (role.kind === 'replica') ? 'pass' : 'fail',
   server.readOnly ? 'closed' : 'open',
   `${role.kind === 'writer' ? 'it' : 'another server'} holds epoch ${role.epoch}`,
 ];
 
 const durability = ({ server, role, isLossless }: Checked): Finding => {
   if (role.kind === 'replica') return ['pass', 'a replica', `another server holds epoch ${role.epoch}`];
+  if (server.leads !== undefined) return ['pass', 'a standby', 'it takes no commit'];
   if (!isLossless) return ['pass', 'async', 'a failover can lose the last commits'];
   if (server.readOnly) return ['unknown', 'read-only', 'it takes no commit'];
   if (server.standbyNames === '')
@@ -229,12 +230,13 @@ export const memberVerdicts = (
   const [member, primary] = [memberOf(observed), holderReport(input, base)];
   const obstacle =
     member && primary?.admitsReplicas ? obstacleOf(input, base, { member, server }, primary) : undefined;
+  const hasMoreOfSource = isStandbyCluster(base) && isFurther(server.executed, primaryExecuted);
   const checked = {
     rejoins: obstacle !== undefined && obstacle.kind !== 'errant',
     server,
     role,
     isLossless: activeEpoch(base)?.lossless !== undefined,
-    errant: isOpen ? divergence(server.executed, primaryExecuted) : undefined,
+    errant: isOpen ? (hasMoreOfSource ? [] : divergence(server.executed, primaryExecuted)) : undefined,
     answer: observed.cluster?.primary,
   };
   return [
