@@ -15,6 +15,7 @@ import { uniqueOf } from '../desired-data.ts';
 import { replicatorNote } from '../notes.ts';
 import { placesOf } from '../places.ts';
 import { asked } from '../settings.ts';
+import { holdingBack } from '../slots/settings.ts';
 import { replicatorPassword } from './connection.ts';
 import { memberPlacesOf, replicator } from './places.ts';
 import { historyName, positions, withTag } from './position.ts';
@@ -42,8 +43,9 @@ export const quorumSteps = (
       ? {
           synchronous_standby_names: quorumNames(context),
           synchronous_commit: asked(context.input)['synchronous_commit'] ?? 'on',
+          ...holdingBack(context),
         }
-      : { synchronous_standby_names: '' },
+      : { synchronous_standby_names: '', ...holdingBack(context) },
     isLossless ? 'a commit waits for the voters that are in sync' : 'commits do not wait in this epoch',
   );
 

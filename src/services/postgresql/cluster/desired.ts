@@ -26,6 +26,7 @@ import {
 import { refuse, waitFor } from '../../common/wants.ts';
 import type { Observed } from '../observed.ts';
 import type { Input } from '../options.ts';
+import { failoverSlotStages } from '../slots/index.ts';
 import { sourceStages } from '../standby/desired.ts';
 import { asPhysicalStandby, copyWants, standbyDriver } from '../standby/desired-role.ts';
 import { checkpointStages } from './desired-checkpoint.ts';
@@ -175,6 +176,7 @@ export const memberStages = (input: Input, facts: Facts, observed: Observed): re
       ? []
       : [
           slotStage(present),
+          ...failoverSlotStages(present),
           ...checkpointStages(present),
           ...drillStages(present),
           ...heartbeatStages(present),

@@ -20,6 +20,7 @@ import { observe } from '../observe.ts';
 import { defaultsOf, type Observed } from '../observed.ts';
 import type { Input, PostgresqlOptions } from '../options.ts';
 import { placesOf } from '../places.ts';
+import { slotWatch } from '../slots/index.ts';
 import { physicalProblems } from '../standby/link.ts';
 import { publishSource, sourceVerdicts } from '../standby/verdict.ts';
 import { isTuned } from '../tuning.ts';
@@ -64,6 +65,7 @@ const primary: PrimaryOperations<PostgresqlOptions, Observed> = {
   isWritable,
   serverDisk,
   flowControl,
+  watch: (input, _, observed) => slotWatch(input, observed),
   guard: {
     serverToGuard: (input, facts, observed, opened) =>
       serverOf(observed)?.isMember === false || memberOf(observed)?.phase === 'single'

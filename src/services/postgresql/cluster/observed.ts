@@ -80,8 +80,7 @@ export interface ServerState extends BasicState {
   readonly received?: bigint;
   /** Of the last commit that it has replayed, s. */
   readonly commitAge?: number;
-  /** A physical standby keeps WAL here. */
-  readonly hasStandbySlots?: boolean;
+
   readonly segmentBytes: bigint;
   readonly receives: boolean;
   /** It has found no more WAL to replay, and no receiver runs. */
@@ -107,8 +106,6 @@ export interface ServerState extends BasicState {
   readonly isCheckpointing: boolean;
   readonly hasReplicator: boolean;
   readonly slotState: SlotState;
-  /** Slots of clients that nobody reads. `pinsRows`: by hot_standby_feedback it holds up the primary's VACUUM. */
-  readonly idleSlots: readonly { readonly name: string; readonly pinsRows: boolean }[];
   /** Besides the built-in ones. A copy cannot replace their directories. */
   readonly tablespaces: readonly string[];
   /** Of a single server: the databases that have rows in unlogged tables. */

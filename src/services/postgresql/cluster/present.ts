@@ -21,6 +21,7 @@ import { roleInputOf } from '../../common/replication/role-input.ts';
 import { declinedOrder, inquiriesIn, ordersIn } from '../../common/replication/switchover.ts';
 import { defaultsOf, type Observed } from '../observed.ts';
 import type { Input } from '../options.ts';
+import { publishSlots } from '../slots/report.ts';
 import { sourceIn } from './connection.ts';
 import { checkpointReport } from './desired-checkpoint.ts';
 import type { MemberFile, ServerState } from './observed.ts';
@@ -261,6 +262,7 @@ const ofServer = (present: Present): Published => {
       ...(!present.server.readOnly && { checkpoint: checkpointReport(present) }),
       ...(readOnly && { held: role.paused === true, leased: facts.lease?.kind === 'held' }),
     }),
+    ...publishSlots(present),
     ...memberReport.write({ system, limits }),
     ...(!readOnly && ofPrimary(present)),
   };

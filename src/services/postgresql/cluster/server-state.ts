@@ -47,11 +47,8 @@ const detailsQuery = `WITH settings AS (SELECT * FROM pg_settings) SELECT json_b
   'hasReplicator', EXISTS (SELECT FROM pg_authid WHERE rolname = '${replicator}' AND rolcanlogin AND rolreplication),
   'limits', (SELECT json_object_agg(name, setting::int) FROM settings WHERE name IN (${list(limitSettings)})),
   'raised', ARRAY(SELECT name FROM settings WHERE name IN (${list(limitSettings)}) AND source = 'command line'),
-  'hasStandbySlots', EXISTS (SELECT FROM pg_replication_slots WHERE slot_name ~ '^${standbySlotPrefix}'),
   'tablespaces', ARRAY(SELECT spcname FROM pg_tablespace WHERE spcname !~ '^pg_'),
   'slotState', ${slotStateSql},
-  'idleSlots', ARRAY(SELECT json_build_object('name', slot_name, 'pinsRows', coalesce(xmin, catalog_xmin) IS NOT NULL AND current_setting('hot_standby_feedback')::bool)
-    FROM pg_replication_slots WHERE (slot_name !~ '^hostkeel_' OR slot_type = 'logical') AND NOT active AND restart_lsn IS NOT NULL),
   'slots', ARRAY(SELECT json_build_object('name', slot_name, 'from', restart_lsn) FROM pg_replication_slots WHERE slot_name ~ '^hostkeel_' AND slot_name !~ '^${standbySlotPrefix}' AND slot_type = 'physical')
 ) AS details, current_setting('config_file') AS config, pg_size_bytes(current_setting('wal_segment_size')) AS segment,
   current_setting('wal_block_size') AS page, to_regclass('hostkeel.drill') AS ledger`;
@@ -78,10 +75,8 @@ type Details = Pick<
   | 'limits'
   | 'raised'
   | 'slots'
-  | 'idleSlots'
   | 'slotState'
   | 'tablespaces'
-  | 'hasStandbySlots'
 >;
 
 const ask = async (

@@ -14,6 +14,7 @@ import { recordedRole } from '../../common/replication/recorded-role.ts';
 import { lagMeasure } from '../../common/verdicts.ts';
 import type { Observed } from '../observed.ts';
 import type { Input } from '../options.ts';
+import { slotsVerdict } from '../slots/verdict.ts';
 import type { BasicState, PrimaryAnswer, ServerState } from './observed.ts';
 import { divergence, isFurther } from './position.ts';
 import { obstacleOf } from './rejoin.ts';
@@ -176,25 +177,6 @@ const settingsVerdict = ({ service, options }: Input, server: ServerState, now: 
   };
 };
 
-/** Slots stay on a former primary, where no client looks for them. */
-const slotsVerdict = ({ readOnly: isStandby, idleSlots }: ServerState): CheckVerdict => {
-  const say = defineCheck(
-    'slots',
-    'member',
-    'no abandoned slot on a replica',
-    'that the slots of the primary are read',
-  );
-  const slot = idleSlots.find(({ pinsRows }) => pinsRows) ?? idleSlots[0];
-  if (!isStandby || slot === undefined)
-    return say('pass', isStandby ? 'none' : 'the primary', 'the server was asked');
-  const because = `nobody reads the slot ${slot.name}, which ${slot.pinsRows ? "holds up the primary's VACUUM" : 'keeps WAL'}`;
-  const remedy = `agent sql -e "SELECT pg_catalog.pg_drop_replication_slot('${slot.name}')"`;
-  return {
-    ...say(slot.pinsRows ? 'degraded' : 'pass', because, remedy),
-    warning: { kind: 'limits', because, remedy },
-  };
-};
-
 export const withLateLogin = (verdict: CheckVerdict): CheckVerdict =>
   verdict.check === 'login' && verdict.outcome === 'fail'
     ? {
@@ -245,6 +227,6 @@ export const memberVerdicts = (
       ...(find === lag && server.lagSeconds !== undefined && { measure: lagMeasure(server.lagSeconds) }),
     })),
     settingsVerdict(input, server, base.at.wall),
-    slotsVerdict(server),
+    slotsVerdict({ input, facts: base, observed, server }),
   ];
 };

@@ -72,7 +72,9 @@ export const sourceStages = (input: Input, facts: Facts, observed: Observed): re
   const problem =
     server?.leads !== undefined && !server.streams ? linkProblem(input, observed, server) : undefined;
   const wants: readonly Want[] = [
-    ...(server?.hasStandbySlots && server.streams && activeEpoch(facts)?.standby
+    ...(activeEpoch(facts)?.standby &&
+    server?.streams &&
+    server.slotState.all.some(({ name }) => name.startsWith(standbySlotPrefix))
       ? [
           sqlStep(
             pass,
