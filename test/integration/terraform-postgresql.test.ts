@@ -52,6 +52,13 @@ it('port 5432 leads to the routers once every host has one', async () => {
   expect(await routes(reader)).toEqual({ 5432: primary, 6446: primary, 6447: replicas });
 }, 600_000);
 
+it('takes read replicas once the user data has their key', async () => {
+  const errorsOf = async () => (await changesOf(reader, 'plan -refresh=false -var read_replicas=2')).errors;
+  expect((await errorsOf()).join()).toContain('must have cluster.read_replicas');
+  await reader.type("sed -i 's/^\\( *\\)expected: 3$/&\\n\\1read_replicas: true/' postgresql/user-data.yaml");
+  expect(await errorsOf()).toEqual([]);
+}, 600_000);
+
 it.for([
   { engine: 'mysql', error: 'prevent_destroy' },
   { engine: 'postgres', error: 'must be mysql or postgresql' },

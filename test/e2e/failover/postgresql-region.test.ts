@@ -1,4 +1,4 @@
-/** Under load, three PostgreSQL hosts are the physical standby of one, take over as planned, are followed by it, and are lost. */
+/** Under load, three PostgreSQL hosts are the physical standby of one, take over as planned, hand back, and outlive it. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Host } from '../../../lab/bed/index.ts';
 import { faultsIn } from '../../../lab/client/books.ts';
@@ -130,7 +130,7 @@ it('takes over from the demoted cluster, which follows it', async () => {
   expect(await sql(east, 'SELECT slot_name FROM pg_replication_slots')).toBe('');
 });
 
-it("follows a replica of its source, also after the source's failover, and has every row", async () => {
+it("follows a replica of its source, also after the source's failover", async () => {
   const lost = await primaryHostOf(west);
   const rest = without(west, lost);
   expect(await followedBy(east)).not.toBe(lost.address);
@@ -138,18 +138,26 @@ it("follows a replica of its source, also after the source's failover, and has e
   await untilFollowed(ledger, [east, ...rest]);
   const primary = await primaryHostOf(rest);
   await expect.poll(() => followedBy(east), patiently).toBe(without(rest, primary)[0]?.address);
-  expect(faultsIn(await closeBooks(await ledger.stop(), primary, [east, ...without(rest, primary)]))).toEqual(
-    [],
-  );
+});
+
+const running = () => west.filter((host) => host.leaderPid() !== undefined);
+
+it('hands the writes back while a host is lost, and every server has every row', async () => {
+  const { printing } = await awaitingCutover(east);
+  await cutover(await primaryHostOf(running()), 0, '--demote', '--yes');
+  expect(await printing).toContain('The cluster is writable.');
+  await untilFollowed(ledger, running());
+  expect(await Promise.all(running().map(isWritable))).toEqual([false, false]);
+  expect(faultsIn(await closeBooks(await ledger.stop(), east, running()))).toEqual([]);
 });
 
 it('is promoted after the loss of its source only with --source-gone', async () => {
-  await Promise.all(west.filter((host) => host.leaderPid() !== undefined).map((host) => host.pullPlug()));
-  const arrived = await numbersOn(east);
-  expect((await cutover(east, 4, '--yes')).reasons?.[0]?.remedy).toContain('--source-gone');
-  expect((await cutover(east, 2, '--source-gone')).givenUp?.seenAt).toBeTypeOf('number');
-  expect(await isWritable(east)).toBe(false);
-  await cutover(east, 0, '--source-gone', '--yes');
-  await sql(east, 'CREATE TABLE public.later ()');
-  expect(await numbersOn(east)).toEqual(arrived);
+  const [leader, rows] = [await leaderOf(running()), await numbersOn(east)];
+  await east.pullPlug();
+  expect((await cutover(leader, 4, '--yes')).reasons?.[0]?.remedy).toContain('--source-gone');
+  expect((await cutover(leader, 2, '--source-gone')).givenUp?.seenAt).toBeTypeOf('number');
+  expect(await isWritable(leader)).toBe(false);
+  await cutover(leader, 0, '--source-gone', '--yes');
+  await sql(leader, 'CREATE TABLE public.later ()');
+  expect(await numbersOn(leader)).toEqual(rows);
 });

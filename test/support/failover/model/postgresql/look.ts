@@ -51,7 +51,6 @@ const stateOf = ({ pg, server, db }: Node): ServerState => {
       overridden: [],
       exempt: [],
       unlogged: [],
-      idleSlots: [],
       slotState: { all: [], canSync: false, sendsFeedback: false, receivesBySlot: false, recentXid: 0 },
       isFull: false,
       tablespaces: [],
