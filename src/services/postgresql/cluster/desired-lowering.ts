@@ -5,6 +5,7 @@ import { isMoving } from '../../../failover/election/outage.ts';
 import { isOpen, windowAt } from '../../../model/maintenance.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { UnitWant, Want } from '../../../model/want.ts';
+import { drainPoolers } from '../../common/replication/sessions.ts';
 import { loweredNote } from '../notes.ts';
 import { asked } from '../settings.ts';
 import { tunedSettings } from '../tuning.ts';
@@ -58,12 +59,15 @@ export const withLowering = (pass: Pass, unit: UnitWant): readonly Want[] => {
     isWanted === memberDiskOf(observed)?.isLowering
       ? []
       : [isWanted ? writeStep(pass, mark, '', because) : removeStep(pass, mark, because)];
+  const draining = drainPoolers(pass.stage, memberPlacesOf(input).target, because);
   if (isDue)
     return [
       noteStep(pass, noted.write({ settings: unit.cold, start }), because),
       ...marking,
+      draining,
       { ...unit, again: { restart: 'free', restartBecause: because, because } },
     ];
+  if (isWanted && unit.restart === 'free') return [...marking, draining, unit];
   const isDone = server.raised.length === 0 && !noted.isEmpty(facts.state);
   return [...(isDone ? [noteStep(pass, noted.clear(), because)] : []), ...marking, unit];
 };
