@@ -6,6 +6,9 @@ export const sourceBegin = 'source';
 /** The secret's key for the login at the source. */
 export const sourceKey = 'source';
 
+/** The secret's key for the login that closes a PostgreSQL source, if the other may not. */
+export const adminKey = 'source-admin';
+
 export interface SourceStatus {
   readonly host: string;
   /** The primary is in recovery too. */

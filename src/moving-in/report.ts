@@ -35,13 +35,17 @@ export interface GivenUp {
   /** When the source last answered, ms since 1970, and how many of its transactions of then are not applied. */
   readonly seenAt?: number | undefined;
   readonly missing?: number | undefined;
+  /** In place of `missing`, for a physical standby. */
+  readonly missingBytes?: number | undefined;
   /** Why received transactions cannot be applied. */
   readonly applierError?: string | undefined;
 }
 
 export interface CutoverReport {
   readonly schema: 'hostkeel/cutover/1';
-  readonly action: 'check' | 'cutover' | 'demote';
+  readonly action: 'check' | 'cutover' | 'demote' | 'detach';
+  /** Absent where the standby is read-only by itself. */
+  readonly replication?: 'logical';
   readonly result: 'done' | 'planned' | 'refused' | 'unchanged';
   readonly reasons?: readonly Objection[];
   readonly comparison?: Comparison | undefined;
@@ -51,6 +55,13 @@ export interface CutoverReport {
   readonly privilegedWriters?: readonly string[];
   readonly givenUp?: GivenUp;
   readonly wayBack?: WayBack;
+  readonly logical?: {
+    /** How long both sides were closed. */
+    readonly pauseMs: number;
+    readonly followsBack: boolean;
+    /** The statements that open the closed side without the other. */
+    readonly reopening: readonly string[];
+  };
 }
 
 const comparisonLines = (comparison: Comparison): readonly string[] => {
@@ -68,18 +79,24 @@ const comparisonLines = (comparison: Comparison): readonly string[] => {
   ];
 };
 
-const writerLines = ({ privilegedWriters = [] }: CutoverReport): readonly string[] =>
+const writerLines = ({ privilegedWriters = [], replication }: CutoverReport): readonly string[] =>
   privilegedWriters.length === 0
     ? []
     : [
-        `read_only does not stop these accounts of the source, and what they write after the cutover stays there: ${printable(privilegedWriters.join(', '))}`,
+        `${replication ? 'These roles can still connect to the closed side' : 'read_only does not stop these accounts of the source'}, and what they write after the cutover stays there: ${printable(privilegedWriters.join(', '))}`,
       ];
 
-const givenUpLines = ({ seenAt, missing, applierError }: GivenUp, position = ''): readonly string[] => [
+const missingText = ({ missing, missingBytes }: GivenUp): string => {
+  if (missingBytes !== undefined)
+    return ` Of its WAL until then, ${missingBytes} bytes are not applied here.`;
+  return missing === undefined ? '' : ` Of its transactions until then, ${missing} are not applied here.`;
+};
+
+const givenUpLines = ({ seenAt, applierError, ...rest }: GivenUp, position = ''): readonly string[] => [
   `Given up: whatever the source committed after ${position} and did not send.`,
   seenAt === undefined
     ? "This host's agent has not seen the source, so how much that is cannot be told."
-    : `It last answered at ${showMoment(seenAt)}. Of its transactions until then, ${missing} are not applied here.`,
+    : `It last answered at ${showMoment(seenAt)}.${missingText(rest)}`,
   ...(applierError
     ? [`Given up too: all that was received after this error: ${printable(applierError)}`]
     : []),
@@ -112,16 +129,57 @@ const sentences = {
     unchanged: 'The cluster is a standby already.',
     refused: 'The cluster stays writable:',
   },
+  detach: {
+    done: 'Neither side follows the other any more. The closed side stays closed.',
+    planned: 'Replication would end for good, and its slots and publications would be dropped.',
+    unchanged: 'Neither side follows the other.',
+    refused: 'Replication goes on:',
+  },
 } as const;
+
+const handedOverLines = (
+  { action }: CutoverReport,
+  { pauseMs, followsBack, reopening }: NonNullable<CutoverReport['logical']>,
+): readonly string[] => {
+  const pause = `Writes stopped for ${(pauseMs / 1_000).toFixed(1)} s.`;
+  if (action === 'demote') return [`The source is writable again, and this cluster follows it. ${pause}`];
+  return [
+    `The cluster is writable, and the source is closed. ${pause} Point the clients at the cluster.`,
+    ...(followsBack
+      ? [
+          'The source follows it. To go back: agent cutover --demote. To stay: agent cutover --detach, then remove the option source.',
+        ]
+      : []),
+    'Should this cluster be lost, these statements open the source:',
+    ...['BEGIN READ WRITE', ...reopening, 'COMMIT'].map((statement) => `  ${printable(statement)};`),
+  ];
+};
+
+const plannedLogical = {
+  cutover: 'The source would be closed, and its sessions ended. This cluster would become writable.',
+  demote: 'This cluster would be closed, and its sessions ended. The source would become writable.',
+  detach: sentences.detach.planned,
+};
+
+const resultLines = (report: CutoverReport): readonly string[] => {
+  const { action, result, replication, logical } = report;
+  if (action === 'check') return result === 'refused' ? ['The tables cannot be compared:'] : [];
+  if (logical) return handedOverLines(report, logical);
+  return [
+    replication && result === 'planned' && !report.givenUp
+      ? plannedLogical[action]
+      : sentences[action][result],
+  ];
+};
 
 export const cutoverText = (report: CutoverReport): string => {
   const { action, result, reasons = [], comparison, givenUp, position } = report;
   return [
     ...(comparison ? comparisonLines(comparison) : []),
-    ...(action === 'check' ? [] : [sentences[action][result]]),
+    ...resultLines(report),
     ...reasons.map(objectionText),
     ...writerLines(report),
     ...(givenUp ? givenUpLines(givenUp, position) : []),
-    ...(action === 'cutover' && result === 'done' ? wayBackLines(report) : []),
+    ...(action === 'cutover' && result === 'done' && !report.logical ? wayBackLines(report) : []),
   ].join('\n');
 };

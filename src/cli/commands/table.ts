@@ -239,6 +239,11 @@ export const unlisted: readonly CommandEntry[] = [
     load: () => import('./first-backup.ts'),
   },
   {
+    name: 'follow-source',
+    summary: 'called by the unit that follows the source of a PostgreSQL cluster',
+    load: () => import('./follow-source.ts'),
+  },
+  {
     name: 'record-command',
     summary: 'called for a command that has run outside the cluster',
     load: () => import('./record-command.ts'),

@@ -127,7 +127,14 @@ export const runCutover = async (options: CutoverOptions): Promise<CutoverReport
   const sides = await openSides(options);
   const own = await sides.server();
   requirePrimary(overview, !own.readOnly);
-  const job = { check, demote: toStandby, cutover: isGone ? fromLostSource : fromLiveSource }[action];
+  const job =
+    action === 'cutover'
+      ? isGone
+        ? fromLostSource
+        : fromLiveSource
+      : action === 'demote'
+        ? toStandby
+        : check;
   const report = await job(options, sides, own);
   if (action !== 'check' && report.result === 'done') await forgetComparison(options);
   return { schema: 'hostkeel/cutover/1', action, ...report };

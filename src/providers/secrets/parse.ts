@@ -12,7 +12,7 @@ import { formerBackupKeys, otherOf } from '../../model/key-names.ts';
 import { weakKeys } from '../../model/key-strength.ts';
 import { webhookKey } from '../../model/notification.ts';
 import { type Credential, Secret, type SecretBundle } from '../../model/secret.ts';
-import { sourceKey } from '../../model/source.ts';
+import { adminKey, sourceKey } from '../../model/source.ts';
 import { type Duplicate, jsonFaults } from './json-faults.ts';
 
 export const maxSecretBytes = 65_536;
@@ -134,7 +134,7 @@ export const parseBundle = (
   // Earlier releases ignored these keys, so a secret may have them in any shape, for another tool.
   const isRead = (key: string): boolean => keys.includes(key) || loginOf(key, parsed[key]) !== undefined;
   // A standby's login tells the source cluster that it has one. A plain text there is more likely another tool's remark.
-  const standby = isFields(parsed[sourceKey]) ? [sourceKey] : [];
+  const standby = [sourceKey, adminKey].filter((key) => isFields(parsed[key]));
   const ours = [...new Set([...main, ...[...extra, ...standby].filter(isRead)])];
   const used = ours.filter((purpose) => Object.hasOwn(parsed, purpose));
   if (used.length === 0 && !mayBeEmpty) throw wrong(`has none of the keys ${ours.join(', ')}`);

@@ -24,6 +24,7 @@ import type { Observed } from './observed.ts';
 import { inapplicable, optionsSchema, type PostgresqlOptions, secretKeyOf, validate } from './options.ts';
 import { binFolders, placesOf } from './places.ts';
 import { linesOf } from './settings.ts';
+import { withSource } from './source/index.ts';
 import { sqlClient } from './sql-client.ts';
 import { withUmbrella } from './umbrella.ts';
 import { verdicts } from './verdicts.ts';
@@ -84,6 +85,6 @@ const server: Profile<PostgresqlOptions, Observed> = {
 export const postgresqlProfile = withUmbrella(withBackups(server));
 
 /** `agent remove` does not take the service of a cluster away. */
-const { leaves: _, ...member } = withUmbrella(withBackups(withDeclared(replicated(server))));
+const { leaves: _, ...member } = withUmbrella(withBackups(withSource(withDeclared(replicated(server)))));
 
 export const postgresqlMemberProfile: typeof server = member;

@@ -1,4 +1,4 @@
-/** The settings of the option `tuning`. docs/tuning.md has the reason for each. Pure. */
+/** The settings of the option `tuning`. docs/internals/tuning.md has the reason for each. Pure. */
 import { currentDefaults } from '../../failover/lossless/origin.ts';
 import type { HostFacts } from '../../model/host.ts';
 import { mib } from '../common/options.ts';

@@ -2,6 +2,7 @@
 import { serviceReport } from '../../../cluster/reports/service.ts';
 import type { BaseFacts, Profile, ServicePorts } from '../../../engine/profile/profile.ts';
 import { isMoving } from '../../../failover/election/outage.ts';
+import { serverReport } from '../../../failover/role/server-report.ts';
 import type { CallContext } from '../../../model/call.ts';
 import { lastKnown, type Reading } from '../../../model/reading.ts';
 import type { Published } from '../../../model/report.ts';
@@ -10,6 +11,8 @@ import { declaredReport } from '../../common/declared/agreement.ts';
 import { missingKeyStages } from '../../common/declared/stages.ts';
 import { attempt, earlierIn, withinAfterStartup } from '../../common/observe.ts';
 import { openingNote } from '../../common/replication/notes.ts';
+import { isClosed, serverOf } from '../cluster/reports.ts';
+import type { Observed } from '../observed.ts';
 import type { Input, PostgresqlOptions } from '../options.ts';
 import { accepts, type Catalog, named } from './catalog.ts';
 import { versionsOf } from './changes.ts';
@@ -50,14 +53,14 @@ const publish = (input: Input, reading: Reading<Catalog>, facts: BaseFacts, own:
     ...serviceReport.write({
       passwordKeys: keysOf(input),
       pendingLogins: [...serviceReport.decode(own).pendingLogins, ...pendingLogins(input, bundle, catalog)],
-      keysPending: !isApplied || undefined,
+      keysPending: (!isApplied && serverReport.decode(own).delaySeconds === undefined) || undefined,
     }),
   };
 };
 
-export const withDeclared = <Observed extends object>(
-  server: Profile<PostgresqlOptions, Observed>,
-): Profile<PostgresqlOptions, Observed & Seen> => ({
+export const withDeclared = <Own extends Observed>(
+  server: Profile<PostgresqlOptions, Own>,
+): Profile<PostgresqlOptions, Own & Seen> => ({
   ...server,
   validate: (input) => [...server.validate(input), ...declaredProblems(input)],
   observe: async (input, base, ...rest) => {
@@ -71,7 +74,9 @@ export const withDeclared = <Observed extends object>(
   },
   desired: (input, facts, seen) => [
     ...server.desired(input, facts, seen),
-    ...(seen.catalog?.kind === 'known' ? changeStages(input, facts, seen.catalog.value) : []),
+    ...(seen.catalog?.kind === 'known' && !isClosed(input, serverOf(seen))
+      ? changeStages(input, facts, seen.catalog.value)
+      : []),
     ...missingKeyStages(input.service, usersOf(input.options), facts),
   ],
   publish: (input, seen, facts) => {

@@ -1,0 +1,178 @@
+/** The jobs of `agent cutover` for a logical standby: what each requires, and what it reports. */
+import type { PostgresSession } from '../../host/sql/postgres-session.ts';
+import { messageOf } from '../../lib/message.ts';
+import { OperatorError } from '../../model/errors.ts';
+import type { Objection } from '../../model/switchover.ts';
+import { isAccepted, sortDifferences } from '../accept.ts';
+import { comparisonObjections } from '../comparison.ts';
+import type { Comparison, CutoverReport, Difference } from '../report.ts';
+import { databasesOf, readClosure } from './closure.ts';
+import { compareRows } from './compare.ts';
+import { detach, openAlone } from './detach.ts';
+import { copyingText, type Survey, survey } from './follow.ts';
+import { type HandOver, handOverWrites, hasWayBack, rehearse, stampsOf } from './hand-over.ts';
+import { readSubscription, tablesOf } from './link.ts';
+import { settingDifferences } from './preflight.ts';
+import { copyPasswords, passwordDifferences } from './roles.ts';
+import { inDatabase, type Move, onServer, withPair, withPairs } from './side.ts';
+import { endHandOver, findDirection, lock } from './upkeep.ts';
+
+export type Outcome = Omit<CutoverReport, 'schema' | 'action'>;
+
+const unready = (found: Survey): readonly Objection[] => [
+  ...found.stopped,
+  ...(found.copying.length > 0
+    ? [{ because: copyingText(found), remedy: 'wait: agent status --watch' }]
+    : []),
+];
+
+/** All that is quick to compare. */
+const currentDifferences = (
+  move: Move,
+  own: PostgresSession,
+  found: Survey,
+): Promise<readonly Difference[]> =>
+  onServer(move, move.source, async (source) => {
+    if (found.direction.to !== move.own) return found.differences;
+    await onServer(move, move.admin, (admin) => copyPasswords(move, admin, own));
+    return [
+      ...found.differences,
+      ...(await settingDifferences(source, own)),
+      ...(await passwordDifferences(move, own)),
+    ];
+  });
+
+const judged = ({ accepted }: Move, rows: Comparison, more: readonly Difference[]): Comparison => ({
+  ...rows,
+  ...sortDifferences([...more, ...rows.differences], accepted, Number.POSITIVE_INFINITY),
+});
+
+/** `own` has the lock, and gives it up for the long part. `rows` is for a later cutover. */
+export const check = async (
+  move: Move,
+  own: PostgresSession,
+): Promise<Outcome & { readonly rows?: Comparison }> => {
+  const found = await survey(move, own);
+  const current = await currentDifferences(move, own, found);
+  const rows = { at: new Date().toISOString(), tables: 0, differences: [] as Difference[] };
+  if (unready(found).length > 0)
+    return {
+      result: 'refused',
+      reasons: unready(found),
+      ...(current.length > 0 && { comparison: judged(move, rows, current) }),
+    };
+  await own.ask('SELECT pg_advisory_unlock_all()');
+  for (const database of found.direction.databases) {
+    const { tables, differences } = await withPair(move, found.direction, database, (pair) =>
+      compareRows(move, found.direction, pair),
+    );
+    rows.tables += tables;
+    rows.differences.push(...differences);
+  }
+  return { result: 'done', comparison: judged(move, rows, current), rows };
+};
+
+export interface Request {
+  readonly goes: boolean;
+  readonly waitMs: number;
+  /** The last comparison of the rows. */
+  readonly rows: Comparison | undefined;
+  readonly skipsCheck: boolean;
+}
+
+const catchUpMs = 30_000;
+
+const attempt = async (handOver: HandOver, own: PostgresSession, request: Request): Promise<Outcome> => {
+  const { move, pairs } = handOver;
+  const stamps = await stampsOf(pairs);
+  const found = await survey(move, own);
+  const { rows = { at: new Date().toISOString(), tables: 0, differences: [] } } = request;
+  const comparison = judged(move, rows, await currentDifferences(move, own, found));
+  const { writers, objections } = await rehearse(handOver);
+  const isCompared = request.rows !== undefined || found.direction.from === move.own;
+  const reasons = [
+    ...unready(found),
+    ...(request.skipsCheck ? [] : comparisonObjections(isCompared ? comparison : undefined)),
+    ...objections,
+  ];
+  const about = {
+    ...((request.rows || comparison.differences.length > 0) && { comparison }),
+    privilegedWriters: writers,
+  };
+  if (reasons.length > 0) return { result: 'refused', reasons, ...about };
+  if (!request.goes) return { result: 'planned', ...about };
+  const { position, pauseMs, reopening } = await handOverWrites(handOver, stamps, request.waitMs + catchUpMs);
+  return {
+    result: 'done',
+    ...about,
+    position,
+    logical: { pauseMs, reopening, followsBack: hasWayBack(handOver) },
+  };
+};
+
+/** Gives the writes to this cluster, or back to the source. `own` has the lock. */
+export const cutOver = async (
+  move: Move,
+  own: PostgresSession,
+  target: 'own' | 'source',
+  request: Request,
+): Promise<Outcome> => {
+  const { to, databases } = await onServer(move, move.source, (source) => findDirection(move, own, source));
+  if ((to === move.own) !== (target === 'own')) return { result: 'unchanged' };
+  const direction = { from: target === 'own' ? move.admin : move.own, to, databases };
+  const outcome = await onServer(move, move.admin, async (admin) => {
+    await lock(move, admin);
+    const servers = {
+      database: 'postgres',
+      ...(target === 'own' ? { from: admin, to: own } : { from: own, to: admin }),
+    };
+    try {
+      return await withPairs(move, direction, (pairs) =>
+        attempt({ move, direction, servers, pairs }, own, request),
+      );
+    } finally {
+      await endHandOver(move, own, admin).catch((error: unknown) =>
+        move.doing(`${messageOf(error)}; the agent sees to it that one side is open: agent status`),
+      );
+    }
+  });
+  if (outcome.result === 'done')
+    await (outcome.logical?.followsBack ? survey(move, own) : detach(move, own, true)).catch(
+      (error: unknown) => move.doing(`${messageOf(error)}; see agent status`),
+    );
+  return outcome;
+};
+
+/** Throws unless every table has had its first copy. */
+const requireCopied = async (move: Move, databases: readonly string[]): Promise<void> => {
+  for (const database of databases)
+    await inDatabase(move, move.own, database, async (session) => {
+      const { tables, copying } = (await readSubscription(move, session, database)) ?? {};
+      const copied = new Set(tables);
+      for (const table of copying ?? []) copied.delete(table);
+      const lacking = (await tablesOf(session))
+        .flatMap((table) => (copied.has(table) ? [] : `${database}.${table}`))
+        .filter((name) => !isAccepted({ name }, move.accepted));
+      if (lacking.length > 0)
+        throw new OperatorError(
+          'refused',
+          `${lacking.length} tables were never copied, such as ${lacking[0]}`,
+          "restore one of the source's backups; or name them in source.accept",
+        );
+    });
+};
+
+export const giveUpSource = async (
+  move: Move,
+  own: PostgresSession,
+  goes: boolean,
+  seenAt: number | undefined,
+): Promise<Outcome> => {
+  const closure = await readClosure(own);
+  if (closure?.move !== move.id) return { result: 'unchanged' };
+  await requireCopied(move, databasesOf(closure));
+  const position =
+    (await own.value<string | null>('SELECT max(remote_lsn) FROM pg_replication_origin_status')) ?? '0/0';
+  if (goes) await openAlone(move, own, closure);
+  return { result: goes ? 'done' : 'planned', position, givenUp: { seenAt } };
+};

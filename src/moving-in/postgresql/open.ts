@@ -1,0 +1,148 @@
+/** Builds a move from this host's configuration and secret, and finds the source's primary. */
+import type { BackupOptions } from '../../backup/backups.ts';
+import { openAgent } from '../../daemon/wiring/open.ts';
+import { replaceFile } from '../../host/files/atomic.ts';
+import { readFile, stat } from '../../host/files/guarded.ts';
+import { reveal } from '../../host/reveal.ts';
+import type { PostgresSession } from '../../host/sql/postgres-session.ts';
+import { messageOf } from '../../lib/message.ts';
+import { sha256 } from '../../lib/sha256.ts';
+import { OperatorError, ProviderError } from '../../model/errors.ts';
+import { docPage } from '../../model/remedies.ts';
+import { replicatedIn } from '../../model/replicated.ts';
+import { type Credential, deriveSecret, encodeSecret, type SecretBundle } from '../../model/secret.ts';
+import { adminKey, sourceKey } from '../../model/source.ts';
+import { usersOf } from '../../services/postgresql/declared/options.ts';
+import { passwordOf } from '../../services/postgresql/declared/passwords.ts';
+import { memberTlsMode } from '../../services/postgresql/desired-tls.ts';
+import { usableLogin } from '../../services/postgresql/login.ts';
+import { type Input, optionsSchema } from '../../services/postgresql/options.ts';
+import { placesOf, socketOf } from '../../services/postgresql/places.ts';
+import { movePrefix } from '../../services/postgresql/source/names.ts';
+import { conninfoValue, type Move, onServer, wayBackRole } from './side.ts';
+
+const patience = 'connect_timeout=10 tcp_user_timeout=20000 keepalives_idle=10 keepalives_interval=3';
+
+const loginsOf = (input: Input, secret: SecretBundle): Move['logins'] => {
+  const all = [
+    usableLogin(input, secret),
+    ...usersOf(input.options).map((user) => ({ user: user.name, password: passwordOf(user, secret) })),
+  ];
+  return new Map(all.flatMap((login) => (login?.password ? [[login.user, login.password] as const] : [])));
+};
+
+/** The password is in memory, not in the subscription, so no backup has it. */
+const writePasswordFile = async (input: Input, { password }: Credential): Promise<string> => {
+  const { socket, data } = placesOf(input);
+  const [path, { uid, gid }] = [`${socket}/hostkeel-${input.service}.source`, await stat(data)];
+  await replaceFile(path, reveal(['*:*:*:*:', encodeSecret(password, 'pgpass'), '\n']), {
+    mode: 0o600,
+    uid,
+    gid,
+  });
+  return path;
+};
+
+export interface Opened {
+  readonly own: Pick<Move['own'], 'endpoint'>;
+  /** One for each of `source.hosts`. */
+  readonly moves: (
+    own: PostgresSession,
+    running: Pick<Move, 'signal' | 'doing' | 'accepted'>,
+  ) => Promise<readonly [Move, ...Move[]]>;
+}
+
+export const openMove = async ({ paths, env, signal }: BackupOptions): Promise<Opened> => {
+  const {
+    ports,
+    config,
+    identity: { address },
+  } = await (await openAgent({ paths, env })).agent.assembly(signal);
+  const service = replicatedIn(config.services)?.service ?? '';
+  const input = { service, config, options: optionsSchema.parse(config.services[service]?.options ?? {}) };
+  const { source, port } = input.options;
+  if (source === undefined)
+    throw new OperatorError(
+      'config',
+      'the configuration has no source',
+      `run it on the cluster that has that option (${docPage('postgresql/source')})`,
+    );
+  const ctx = { signal, deadlineMs: 30_000 };
+  const secret = await ports.secrets.bundle(ctx);
+  const { [sourceKey]: credential, [adminKey]: admin = credential } = secret.credentials;
+  if (credential === undefined || admin === undefined)
+    throw new OperatorError(
+      'config',
+      `the secret has no key ${sourceKey}`,
+      `add "${sourceKey}": {"username": "…", "password": "…"}`,
+    );
+  const tls = source.authority === undefined ? undefined : { ca: await readFile(source.authority, 'utf8') };
+  const ssl =
+    source.authority === undefined
+      ? 'sslmode=prefer'
+      : `sslmode=verify-full sslrootcert=${conninfoValue(source.authority)}`;
+  const login = `user=${conninfoValue(credential.username)} passfile=${await writePasswordFile(input, credential)} ${ssl} ${patience}`;
+  const wayBackPassword = deriveSecret(credential.password, wayBackRole);
+  const ownSsl = memberTlsMode(input.options) === 'off' ? 'prefer' : 'require';
+  const own = {
+    name: `cluster ${config.cluster.name}`,
+    endpoint: { socket: socketOf(input) },
+    conninfo: [
+      `host=${address} port=${port} user=${wayBackRole} sslmode=${ownSsl} ${patience} password=`,
+      wayBackPassword,
+    ],
+    operators: [],
+  };
+  const sideAt = (host: string, as: Credential) => ({
+    name: host,
+    endpoint: { host, port: source.port, credential: as, tls },
+    conninfo: [`host=${host} port=${source.port} ${login}`],
+    operators: [...new Set([credential.username, admin.username])],
+  });
+  const moves: Opened['moves'] = async (session, running) => {
+    const shared = {
+      ...running,
+      id:
+        movePrefix +
+        sha256(String(await session.value('SELECT system_identifier FROM pg_control_system()'))).slice(0, 8),
+      bin: String(await session.value("SELECT setting FROM pg_config WHERE name = 'BINDIR'")),
+      own,
+      wayBackPassword,
+      logins: loginsOf(input, secret),
+      accepted: [...running.accepted, ...(source.accept ?? [])],
+    };
+    const at = (host: string): Move => ({
+      ...shared,
+      source: sideAt(host, credential),
+      admin: sideAt(host, admin),
+    });
+    const [first = '', ...others] = source.hosts;
+    return [at(first), ...others.map(at)];
+  };
+  return { own, moves };
+};
+
+/** The fault is `unreachable` only if no server has answered at all. */
+export const reachSource = async (moves: readonly Move[]): Promise<Move> => {
+  const found = new AbortController();
+  const ask = (move: Move) =>
+    onServer({ signal: AbortSignal.any([move.signal, found.signal]) }, move.source, async (session) => {
+      if (await session.value('SELECT pg_is_in_recovery()'))
+        throw new Error(`${move.source.name} is a replica`);
+      return move;
+    });
+  try {
+    return await Promise.any(moves.map(ask));
+  } catch (error) {
+    const { errors } = error as AggregateError;
+    throw new ProviderError(
+      errors.every((one) => one instanceof ProviderError && one.fault === 'unreachable')
+        ? 'unreachable'
+        : 'invalid',
+      errors.map(messageOf).join('; '),
+      `check source.hosts, the firewall, and the account of the secret's key ${sourceKey} (${docPage('postgresql/source')})`,
+    );
+  } finally {
+    found.abort();
+  }
+};

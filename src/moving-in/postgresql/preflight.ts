@@ -1,0 +1,249 @@
+/** Names what would not arrive by logical replication, or would hurt the source. It changes nothing. */
+import type { PostgresSession } from '../../host/sql/postgres-session.ts';
+import { messageOf } from '../../lib/message.ts';
+import { ProviderError } from '../../model/errors.ts';
+import type { Objection } from '../../model/switchover.ts';
+import { identifier, literal } from '../../services/postgresql/quote.ts';
+import { movePrefix } from '../../services/postgresql/source/names.ts';
+import { isAccepted, settingsToAdd } from '../accept.ts';
+import type { Difference } from '../report.ts';
+import { hasKey, relations } from './catalog.ts';
+import { textArray } from './closure.ts';
+import { column, inDatabase, type Move, majorOf, type Obstacle } from './side.ts';
+
+/** The server's refusal of a statement, if it refuses. */
+const refusalOf = (session: PostgresSession, statement: string): Promise<string | undefined> =>
+  session.ask(statement).then(
+    () => undefined,
+    (error: unknown) => {
+      if (error instanceof ProviderError && error.fault === 'invalid') return messageOf(error);
+      throw error;
+    },
+  );
+
+const obstacles = `
+  SELECT name, 'it has no key, so replicating it would make UPDATE and DELETE fail', format('add a primary key, or run ALTER TABLE %s REPLICA IDENTITY FULL', name)
+    FROM c WHERE relkind = 'r' AND relpersistence = 'p' AND relreplident <> 'f' AND NOT ${hasKey}
+  UNION ALL SELECT name, 'it is unlogged, so its rows would not arrive', format('ALTER TABLE %s SET LOGGED', name) FROM c WHERE relkind = 'r' AND relpersistence = 'u'
+  UNION ALL SELECT name, format('row security hides rows from %I', current_user), format('ALTER ROLE %I BYPASSRLS', current_user)
+    FROM c WHERE relkind = 'r' AND row_security_active(oid)
+  UNION ALL SELECT name, format('its trigger %I would fire on both sides', tgname), format('ALTER TABLE %s ENABLE TRIGGER %I', name, tgname)
+    FROM c JOIN pg_trigger ON tgrelid = c.oid AND tgenabled IN ('A', 'R')
+  UNION ALL SELECT 'large-objects', 'large objects would not arrive', 'move them into bytea columns' WHERE EXISTS (SELECT FROM pg_largeobject_metadata)
+  UNION ALL SELECT 'subscription/' || subname, 'it writes to this database, and would not be moved', 'disable it before the cutover, and create it anew afterwards'
+    FROM pg_subscription JOIN pg_database d ON d.oid = subdbid WHERE datname = current_database() AND subenabled AND subname !~ '^${movePrefix}'
+  UNION ALL SELECT id::regclass::text, format('its rows belong to the extension %s, and would not arrive', extname), 'add them again after the cutover'
+    FROM pg_extension, unnest(extconfig, extcondition) AS config (id, condition) JOIN pg_class t ON t.oid = id
+    WHERE CASE WHEN relkind <> 'r' THEN false WHEN has_schema_privilege(relnamespace, 'USAGE') AND has_table_privilege(id, 'SELECT') AND NOT row_security_active(id)
+      THEN query_to_xml(format('SELECT 1 FROM %s %s LIMIT 1', id::regclass, condition), false, true, '')::text <> '' ELSE true END`;
+
+/** What of the session's database cannot be replicated. */
+export const unmovable = async (session: PostgresSession): Promise<readonly Obstacle[]> => {
+  const database = await session.value<string>('SELECT current_database()');
+  const found = [
+    ...(await session.ask<Obstacle>(
+      `WITH c AS MATERIALIZED (SELECT * FROM ${relations}) SELECT * FROM (${obstacles}) AS found (name, because, remedy)`,
+    )),
+  ];
+  const keyless = `SELECT name FROM ${relations} WHERE relkind = 'r' AND relreplident = 'f'
+    AND NOT EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisprimary AND indimmediate)`;
+  for (const name of await column(session, keyless)) {
+    const refusal = await refusalOf(session, `SELECT DISTINCT (NULL::${name}).*`);
+    if (refusal !== undefined)
+      found.push({
+        name,
+        because: `its rows cannot be found by their values (${refusal})`,
+        remedy: 'add a primary key',
+      });
+  }
+  return found.map((one) => ({ ...one, name: `${database}.${one.name}` }));
+};
+
+/** They change what a statement means, or whether it is allowed. */
+const meaningful =
+  `array_nulls backslash_quote bytea_output DateStyle default_text_search_config default_transaction_isolation extra_float_digits
+  IntervalStyle lc_monetary lc_numeric lc_time max_prepared_transactions search_path standard_conforming_strings TimeZone
+  timezone_abbreviations transform_null_equals xmlbinary xmloption`.split(/\s+/);
+
+/** The agent's own connection overrides some, so the files are asked for those. Those of a role or database are copied with it. */
+const serverSettings = async (session: PostgresSession, isOwn: boolean) => {
+  const filed = `CASE WHEN name IN ('search_path', 'standard_conforming_strings', 'default_transaction_isolation') THEN
+    coalesce((SELECT f.setting FROM pg_file_settings f WHERE f.name = s.name ORDER BY seqno DESC LIMIT 1), boot_val) ELSE reset_val END`;
+  const rows = await session.ask<{
+    name: string;
+    value: string;
+  }>(`SELECT lower(name) AS name, ${isOwn ? filed : 'reset_val'} AS value
+    FROM pg_settings s WHERE name = ANY (${textArray(meaningful)})`);
+  return new Map(
+    rows.map(({ name, value }) => [
+      name,
+      value.replace(/^(Etc\/UTC|GMT)$/, 'UTC').replace(/^C\.utf-?8$/i, 'C'),
+    ]),
+  );
+};
+
+export const settingDifferences = async (
+  source: PostgresSession,
+  own: PostgresSession,
+): Promise<readonly Difference[]> => {
+  const [theirs, ours] = [await serverSettings(source, false), await serverSettings(own, true)];
+  return [...theirs]
+    .filter(([name, value]) =>
+      name.startsWith('max_') ? Number(ours.get(name)) < Number(value) : ours.get(name) !== value,
+    )
+    .map(([name, setting]) => ({
+      name,
+      kind: 'variable',
+      because: `it is ${setting} on the source, and ${ours.get(name)} here`,
+      setting,
+    }));
+};
+
+export interface SourceDatabase {
+  readonly name: string;
+  readonly encoding: string;
+  readonly collate: string;
+  readonly ctype: string;
+  /** Null for the C library's locales. */
+  readonly provider: 'icu' | 'builtin' | null;
+  readonly locale: string | null;
+  readonly rules: string | null;
+}
+
+/** `postgres` counts only if an application has tables in it. */
+export const listDatabases = (session: PostgresSession): Promise<readonly SourceDatabase[]> =>
+  session.ask<SourceDatabase>(`SELECT datname AS name, pg_encoding_to_char(encoding) AS encoding, datcollate AS collate, datctype AS ctype,
+    CASE j ->> 'datlocprovider' WHEN 'i' THEN 'icu' WHEN 'b' THEN 'builtin' END AS provider, coalesce(j ->> 'datlocale', j ->> 'daticulocale') AS locale, j ->> 'daticurules' AS rules
+    FROM pg_database d, to_jsonb(d) AS j WHERE datallowconn AND NOT datistemplate AND datname <> 'rdsadmin'
+      AND (datname <> 'postgres' OR EXISTS (SELECT FROM ${relations} WHERE relkind = 'r')) ORDER BY 1`);
+
+const setting = async (session: PostgresSession, name: string): Promise<number> =>
+  Number(await session.value(`SHOW ${name}`));
+
+/** Each database needs a worker, and the first copy of a table one more. */
+export const workerObjections = async (
+  subscriber: PostgresSession,
+  place: string,
+  databases: number,
+): Promise<readonly Objection[]> => {
+  const found: Objection[] = [];
+  for (const [name, least] of Object.entries({
+    max_logical_replication_workers: databases + 1,
+    max_worker_processes: databases + 3,
+    max_replication_slots: databases + 2,
+  }))
+    if ((await setting(subscriber, name)) < least)
+      found.push({
+        because: `${name} of ${place} is too low for ${databases} databases`,
+        remedy: `set it to ${least} or more`,
+      });
+  return found;
+};
+
+const serverObjections = (
+  source: PostgresSession,
+  { logins }: Move,
+  databases: number,
+): Promise<readonly Objection[]> =>
+  source.ask<Objection>(`SELECT 'the source has wal_level = ' || current_setting('wal_level') AS because,
+      'set wal_level = logical there (RDS: rds.logical_replication = 1), and restart it' AS remedy WHERE current_setting('wal_level') <> 'logical'
+    UNION ALL SELECT format('%I may not replicate', rolname), format('on the source: ALTER ROLE %1$I REPLICATION (RDS: GRANT rds_replication TO %1$I)', rolname)
+      FROM pg_roles WHERE rolname = current_user AND NOT (rolsuper OR rolreplication OR coalesce(pg_has_role(to_regrole('rds_replication')::oid, 'MEMBER'), false))
+    UNION ALL SELECT format('%s would end the copy of a large table', name), format('on the source: ALTER ROLE %I SET %s = 0', current_user, name)
+      FROM pg_settings WHERE name IN ('statement_timeout', 'transaction_timeout') AND reset_val <> '0'
+    UNION ALL SELECT format('%s of the source is too low', name), format('set it to %s or more', used + ${databases + 2})
+      FROM (VALUES ('max_replication_slots', (SELECT count(*) FROM pg_replication_slots)), ('max_wal_senders', (SELECT count(*) FROM pg_stat_replication))) AS limits (name, used)
+      WHERE current_setting(name)::int < used + ${databases + 2}
+    UNION ALL SELECT format('the application''s role %I is a superuser, which a cutover cannot shut out', rolname), format('on the source: ALTER ROLE %I NOSUPERUSER', rolname)
+      FROM pg_roles WHERE rolsuper AND rolname = ANY (${textArray([...logins.keys()])})`);
+
+const localeObjections = async (
+  own: PostgresSession,
+  database: SourceDatabase,
+): Promise<readonly Objection[]> => {
+  const { name, collate, ctype } = database;
+  if (name === 'postgres') {
+    const present = await own.value<string>("SELECT datcollate FROM pg_database WHERE datname = 'postgres'");
+    const plain = (locale = '') => locale.toLowerCase().replace('-', '');
+    return plain(present) === plain(collate)
+      ? []
+      : [
+          {
+            because: `the database postgres has the collation ${collate} on the source, and ${present} here`,
+            remedy: `form the cluster anew with locale: ${collate}`,
+          },
+        ];
+  }
+  const refusal = await refusalOf(
+    own,
+    `SELECT set_config('lc_time', ${literal(collate)}, true), set_config('lc_time', ${literal(ctype)}, true)`,
+  );
+  return refusal === undefined
+    ? []
+    : [
+        {
+          because: `this host lacks the locale ${collate} of the database ${name}`,
+          remedy: 'add packages: [locales-all] on all hosts; if this stays, run agent switchover --yes',
+        },
+      ];
+};
+
+const databaseObjections = async (
+  move: Move,
+  own: PostgresSession,
+  name: string,
+): Promise<readonly Objection[]> => {
+  const available = textArray(await column(own, 'SELECT name FROM pg_available_extensions'));
+  return inDatabase(move, move.source, name, async (source) => [
+    ...(await source.ask<Objection>(`SELECT format('this host lacks the extension %s of the database %s', extname, current_database()) AS because,
+        'add its package to the option packages on all hosts, or drop it on the source' AS remedy FROM pg_extension WHERE extname <> ALL (${available})
+      UNION SELECT format('%I may not publish the tables of %s', current_user, relowner::regrole), format('on the source: GRANT %s TO %I', relowner::regrole, current_user)
+        FROM ${relations} WHERE relkind IN ('r', 'p', 'S') AND NOT pg_has_role(relowner, 'USAGE')
+      UNION SELECT format('%I may not create a publication in %s', current_user, current_database()),
+        format('on the source: GRANT CREATE ON DATABASE %s TO %I', ${literal(identifier(name))}, current_user) WHERE NOT has_database_privilege(current_database(), 'CREATE')`)),
+    ...unaccepted(move, await unmovable(source)),
+  ]);
+};
+
+export const unaccepted = ({ accepted }: Move, all: readonly Obstacle[]): readonly Objection[] =>
+  all
+    .filter((one) => !isAccepted(one, accepted))
+    .map(({ name, because, remedy }) => ({
+      because: `${name}: ${because}`,
+      remedy: `${remedy}; or do without it by source.accept`,
+    }));
+
+export const preflight = async (move: Move, source: PostgresSession, own: PostgresSession) => {
+  const [theirs, ours] = [await majorOf(source), await majorOf(own)];
+  if (theirs < 13 || theirs > ours)
+    return {
+      databases: [],
+      objections: [
+        {
+          because: `the source is PostgreSQL ${theirs}, and this cluster takes 13 to ${ours}`,
+          remedy: theirs < 13 ? 'upgrade the source' : 'form the cluster with a later version',
+        },
+      ],
+    };
+  const databases = (await listDatabases(source)).filter(
+    ({ name }) => !isAccepted({ name: `database/${name}` }, move.accepted),
+  );
+  const objections = [
+    ...(await serverObjections(source, move, databases.length)),
+    ...(await workerObjections(own, move.own.name, databases.length)),
+  ];
+  if (databases.length === 0)
+    objections.push({ because: 'the source has no database to move', remedy: 'check source.hosts' });
+  for (const database of databases)
+    objections.push(
+      ...(await localeObjections(own, database)),
+      ...(await databaseObjections(move, own, database.name)),
+    );
+  const settings = (await settingDifferences(source, own)).filter((one) => !isAccepted(one, move.accepted));
+  if (settings.length > 0)
+    objections.push({
+      because: `settings differ from the source's: ${settings.map(({ name }) => name).join(', ')}`,
+      remedy: `add ${settingsToAdd(settings)} on all hosts, or name them in source.accept`,
+    });
+  return { databases: databases.map(({ name }) => name), objections };
+};

@@ -1,0 +1,39 @@
+/** Stage `<service>/source`: the primary runs the unit that follows a source by logical replication. Pure. */
+import type { DesiredStage, Want } from '../../../model/want.ts';
+import { textFile } from '../../common/desired-files.ts';
+import { runningUnit, sideStage } from '../../common/desired-stage.ts';
+import { unitPathOf } from '../../common/desired-timer.ts';
+import { commandUnit } from '../backup/desired-timers.ts';
+import { hashOf } from '../desired-files.ts';
+import type { Input } from '../options.ts';
+import { statusPath } from './names.ts';
+
+export const isLogical = ({ options }: Input): boolean => options.source?.replication === 'logical';
+
+export const followUnitOf = ({ service }: Input): string => `hostkeel-${service}.source.service`;
+
+export const sourceStage = (input: Input, isPrimary: boolean): DesiredStage => {
+  const [{ service, options }, unit] = [input, followUnitOf(input)];
+  const because = 'only a primary with the option source follows that';
+  const lines = `# Options ${hashOf([options.source, options.users])}\nType=exec\nRestart=always\nRestartSec=3\n`;
+  const file = textFile(
+    unitPathOf(unit),
+    commandUnit(`follow the source of ${service}`, 'follow-source', lines),
+    because,
+  );
+  const running = runningUnit(
+    unit,
+    [file],
+    { restart: 'free', restartBecause: 'replication goes on without it' },
+    because,
+  );
+  const wants: readonly Want[] =
+    isPrimary && isLogical(input)
+      ? [file, { ...running, noWayBack: true }]
+      : [
+          { ...running, running: false, ifPresent: true },
+          { kind: 'absent', path: statusPath, because },
+          { kind: 'absent', path: file.path, because },
+        ];
+  return sideStage({ service, name: `${service}/source`, timeoutMs: 60_000 }, wants);
+};
