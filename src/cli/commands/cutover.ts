@@ -23,6 +23,7 @@ import { needDaemon, tryDaemon } from './daemon-client.ts';
 
 const jobs = {
   mysql: () => import('../../moving-in/mysql/run-cutover.ts'),
+  physical: () => import('../../moving-in/physical/run-cutover.ts'),
   logical: () => import('../../moving-in/postgresql/run-cutover.ts'),
 };
 
@@ -38,7 +39,7 @@ const methodOf = async ({ paths }: CommandContext): Promise<keyof typeof jobs> =
       'this cluster has no option source',
       'run it on the one that has; to move the writes within a cluster: agent switchover',
     );
-  return 'logical';
+  return String(source['replication']).toLowerCase() === 'physical' ? 'physical' : 'logical';
 };
 
 export const command: Command = {
@@ -103,6 +104,7 @@ export const command: Command = {
       accepts,
       waitMs: waitMs ?? 0,
       overview: await needDaemon<OverviewReport>(ctx, 'GET', '/overview', { deadlineMs: 30_000 }),
+      wake: () => tryDaemon(ctx, 'POST', '/cycle', { deadlineMs: 500 }),
       doing: (line) => void ctx.stderr.write(`${line}\n`),
     });
     emit(ctx, report, () => cutoverText(report));

@@ -9,7 +9,7 @@ export interface Entry {
   readonly definition: string;
 }
 
-const schemas = `(SELECT oid FROM pg_namespace WHERE nspname !~ '^(pg_|information_schema$)'
+const schemas = `(SELECT oid FROM pg_namespace WHERE nspname !~ '^(pg_|information_schema$|hostkeel_restoring$)'
   AND NOT (current_database() = 'postgres' AND nspname ~ '^hostkeel'))`;
 
 const outsideExtensions = (catalog: string, oid: string): string =>

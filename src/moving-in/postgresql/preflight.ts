@@ -188,6 +188,13 @@ const localeObjections = async (
       ];
 };
 
+/** The first copy tests each row. This reads the tables that have such a constraint. */
+const brokenChecks = `SELECT format('%s.%s has rows that break its NOT VALID constraint %I', current_database(), name, conname) AS because,
+    'correct them, or drop the constraint until the tables are copied' AS remedy
+  FROM ${relations} JOIN pg_constraint ON conrelid = c.oid
+  WHERE CASE WHEN contype = 'c' AND NOT convalidated AND relkind = 'r' AND pg_has_role(relowner, 'USAGE') AND NOT row_security_active(c.oid)
+    THEN query_to_xml(format('SELECT 1 FROM ONLY %s WHERE NOT (%s) LIMIT 1', name, pg_get_expr(conbin, conrelid)), false, true, '')::text <> '' END`;
+
 const databaseObjections = async (
   move: Move,
   own: PostgresSession,
@@ -201,11 +208,12 @@ const databaseObjections = async (
         FROM ${relations} WHERE relkind IN ('r', 'p', 'S') AND NOT pg_has_role(relowner, 'USAGE')
       UNION SELECT format('%I may not create a publication in %s', current_user, current_database()),
         format('on the source: GRANT CREATE ON DATABASE %s TO %I', ${literal(identifier(name))}, current_user) WHERE NOT has_database_privilege(current_database(), 'CREATE')`)),
+    ...(await source.ask<Objection>(brokenChecks)),
     ...unaccepted(move, await unmovable(source)),
   ]);
 };
 
-export const unaccepted = ({ accepted }: Move, all: readonly Obstacle[]): readonly Objection[] =>
+const unaccepted = ({ accepted }: Move, all: readonly Obstacle[]): readonly Objection[] =>
   all
     .filter((one) => !isAccepted(one, accepted))
     .map(({ name, because, remedy }) => ({

@@ -15,7 +15,7 @@ import { onServer } from './side.ts';
 type Status = Omit<FollowStatus, 'at'>;
 
 /** In ms. A large schema is read less often. The configuration and the secret are read again after `reopen`. */
-const pace = { least: 3_000, most: 30_000, pass: 120_000, reopen: 60_000 };
+const pace = { least: 3_000, most: 15_000, pass: 120_000, reopen: 60_000 };
 
 const detached = { because: 'this cluster is detached from its source', remedy: 'form it anew' };
 
@@ -41,13 +41,15 @@ export const runFollow = async (options: BackupOptions, log: (line: string) => v
     if (standing === 'unrelated') return { direction: 'none', problems: [] };
     if (standing === 'detached') return { direction, problems: [detached] };
     const move = await reachSource(all);
+    const asked = performance.now();
     const problems = standing === 'new' || standing === 'filling' ? await begin(move, own) : [];
+    restMs = 3 * (performance.now() - asked);
     if (problems.length > 0) return { direction, host: move.source.name, problems };
     const began = performance.now();
     const found = await withDeadline({ signal, deadlineMs: pace.pass }, (limited) =>
       survey({ ...move, signal: limited }, own),
     );
-    restMs = 3 * (performance.now() - began);
+    restMs = Math.min(pace.most, 3 * (performance.now() - began));
     return statusOf(move, found, positions, Date.now());
   };
 
@@ -62,32 +64,29 @@ export const runFollow = async (options: BackupOptions, log: (line: string) => v
     return opened;
   };
 
-  const following = poll(
-    { everyMs: () => Math.min(pace.most, Math.max(pace.least, restMs)), signal },
-    async () => {
-      const known = new Set(status.problems.map(({ because }) => because));
-      try {
-        const now = await reopen();
-        status = await onServer(options, now.own, (own) => pass(now, own));
-      } catch (error) {
-        const { direction, host, seenAt } = status;
-        status = {
-          direction,
-          host,
-          seenAt,
-          problems: [
-            {
-              because: messageOf(error),
-              remedy: error instanceof OperatorError ? error.remedy : 'it is tried again',
-            },
-          ],
-        };
-      }
-      for (const { because, remedy } of status.problems)
-        if (!known.has(because)) log(`${because}: ${remedy}`);
-      return again;
-    },
-  );
+  const following = poll({ everyMs: () => Math.max(pace.least, restMs), signal }, async () => {
+    const known = new Set(status.problems.map(({ because }) => because));
+    try {
+      const now = await reopen();
+      status = await onServer(options, now.own, (own) => pass(now, own));
+    } catch (error) {
+      restMs = 0;
+      const { direction, host, seenAt } = status;
+      status = {
+        direction,
+        host,
+        seenAt,
+        problems: [
+          {
+            because: messageOf(error),
+            remedy: error instanceof OperatorError ? error.remedy : 'it is tried again',
+          },
+        ],
+      };
+    }
+    for (const { because, remedy } of status.problems) if (!known.has(because)) log(`${because}: ${remedy}`);
+    return again;
+  });
   const telling = repeat({ everyMs: 1_000, signal }, () =>
     replaceFile(statusPath, JSON.stringify({ ...status, at: Date.now() }), { mode: 0o600, uid: 0, gid: 0 }),
   );

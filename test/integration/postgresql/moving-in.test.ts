@@ -65,6 +65,7 @@ describe.each([13, 17])('from PostgreSQL %i to 17', { timeout: 240_000 }, (versi
     await source.sql(`CREATE SCHEMA bad AUTHORIZATION shop; CREATE ROLE other; CREATE TABLE bad.others (id int PRIMARY KEY); ALTER TABLE bad.others OWNER TO other;
       ALTER SYSTEM SET timezone = 'Europe/Berlin'; ALTER SYSTEM SET statement_timeout = '5min'; SELECT pg_reload_conf(); SET ROLE shop; SELECT lo_create(77);
       CREATE TABLE bad.keyless (n int); CREATE TABLE bad.deferred (n int PRIMARY KEY DEFERRABLE); CREATE UNLOGGED TABLE bad.cache (n int PRIMARY KEY);
+      INSERT INTO bad.deferred VALUES (0); ALTER TABLE bad.deferred ADD CONSTRAINT late CHECK (n > 0) NOT VALID;
       CREATE TABLE bad.documents (j json); ALTER TABLE bad.documents REPLICA IDENTITY FULL;
       CREATE TABLE bad.hidden (n int PRIMARY KEY); ALTER TABLE bad.hidden ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY`);
     const said = (await run(begin)).map(({ because, remedy }) => `${because}: ${remedy}`).join('\n');
@@ -75,6 +76,7 @@ describe.each([13, 17])('from PostgreSQL %i to 17', { timeout: 240_000 }, (versi
       'bad.documents: its rows cannot',
       'bad.hidden: row security',
       'shop.large-objects',
+      'NOT VALID constraint late',
       'GRANT other TO mover',
       'settings: { timezone: "Europe/Berlin" }',
       'ALTER ROLE mover SET statement_timeout = 0',

@@ -26,7 +26,7 @@ const declaredIn = (database: string, users: readonly User[]): string => {
 
 /** A sequence goes by the name of its table. The last part is what the database's owner creates later. */
 const objects = `
-  schemas AS (SELECT * FROM pg_namespace WHERE nspname !~ '^pg_' AND nspname NOT IN ('information_schema', 'hostkeel')),
+  schemas AS (SELECT * FROM pg_namespace WHERE nspname !~ '^pg_' AND nspname NOT IN ('information_schema', 'hostkeel', 'hostkeel_restoring')),
   here AS (SELECT * FROM pg_database WHERE datname = current_database()),
   objects (kind, nsp, rel, owner, acl, prefix, target) AS (
     SELECT 'd', NULL::name, NULL::name, datdba, datacl, '', format('DATABASE %I', datname) FROM here

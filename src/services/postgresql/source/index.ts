@@ -25,6 +25,8 @@ const problemsOf = (input: Input): readonly string[] =>
   [
     String(asked(input)['wal_level']).toLowerCase() !== 'logical' &&
       'source: the way back needs settings: { wal_level: logical }',
+    input.options.source?.backups !== undefined &&
+      'source.backups: logical replication copies from the source itself: leave it out',
     input.options.durability === 'async' &&
       'durability: with async, a failover would lose rows that the source does not send again: leave it out',
     input.options.backup?.begin !== undefined &&
