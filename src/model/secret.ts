@@ -60,6 +60,8 @@ const encoders = {
   environment: (value: string): string => value.replaceAll(/[\\"$`]/g, '\\$&'),
   /** Between the double quotes of PgBouncer's list of users. */
   userlist: (value: string): string => value.replaceAll('"', '""'),
+  /** As a field of PostgreSQL's password file. */
+  pgpass: (value: string): string => value.replaceAll(/[\\:]/g, '\\$&'),
   /** As the user or the password of a URL. */
   url: (value: string): string => encodeURIComponent(value.toWellFormed()),
 } as const;
