@@ -129,8 +129,10 @@ export const restoreWith = async <T extends object>(
       const reached = await reachedOf(restore, at);
       await ask(restore, at, 'ALTER SYSTEM RESET restore_command');
       await ask(restore, at, 'ALTER SYSTEM RESET recovery_target_timeline');
-      // A server that is later started on a copy must not write into the archive.
-      if (tablespaces !== undefined) await ask(restore, at, 'ALTER SYSTEM SET archive_mode = off');
+      // A server that is later started on a copy must neither write into the archive, nor consume the slots of its subscriptions.
+      if (tablespaces !== undefined)
+        for (const setting of ['archive_mode = off', 'max_logical_replication_workers = 0'])
+          await ask(restore, at, `ALTER SYSTEM SET ${setting}`);
       return { ...(await use(at)), reached };
     });
     await (relink === undefined ? noteBeginning(restore, directory, new Date()) : relink(directory));

@@ -114,7 +114,6 @@ const writeSettings = async (
     "listen_addresses = ''",
     `unix_socket_directories = ${text(`"${into}"`)}`,
     `hba_file = ${text(`${into}/apart_hba.conf`)}`,
-    'max_logical_replication_workers = 0',
     'max_prepared_transactions = 200',
     'max_worker_processes = 0',
     `shared_preload_libraries = ${text(await preloadedIn(open, directory, backup.version))}`,
