@@ -20,7 +20,9 @@ const never = '9999-12-31T00:00:00.000Z';
 export const checkClusterCanRewind = async ({ paths, env, signal }: BackupOptions) => {
   const { agent, state } = await openAgent({ paths, env });
   const { collector, ports, services, config } = await agent.assembly(signal);
-  const databases = Object.values(config.services).filter(({ profile }) => ['mysql', 'postgresql'].includes(profile));
+  const databases = Object.values(config.services).filter(({ profile }) =>
+    ['mysql', 'postgresql'].includes(profile),
+  );
   if (databases.some(({ options }) => options['source']))
     throw new OperatorError(
       'refused',

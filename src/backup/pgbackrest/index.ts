@@ -1,7 +1,6 @@
 /** Backups of PostgreSQL, which pgBackRest makes. */
-import { OperatorError } from '../../model/errors.ts';
 import { UsageError } from '../../model/usage-error.ts';
-import type { BackupOptions, Backups, Rewinding, RewindRequest } from '../backups.ts';
+import type { BackupOptions, Backups, RestoreRequest, Rewinding, RewindRequest } from '../backups.ts';
 import { shown } from '../backups.ts';
 import { takenText } from '../report/backup.ts';
 import { clusterRewindText, serviceRewindText } from '../report/rewind.ts';
@@ -14,7 +13,14 @@ import { openRepository } from './jobs/open.ts';
 import { restoreInto, verifyIfDue, verifyRepositoryBackup } from './jobs/restore.ts';
 import { isRewound, orderRewind, planRewind } from './jobs/rewind.ts';
 import { orderClusterRewind, planClusterRewind } from './jobs/rewind-cluster.ts';
-import { copyText, readText, storedText } from './text.ts';
+import { copyText, loadedText, readText, storedText } from './text.ts';
+import type { End } from './timelines.ts';
+
+const endOf = (to: RestoreRequest['to']): End => {
+  if (typeof to === 'object' && 'gtid' in to)
+    throw new UsageError("PostgreSQL has no GTIDs: write --to latest, or --to '2026-12-24 08:15:00' (UTC)");
+  return to;
+};
 
 const doneText = (name: string, kept: string): string =>
   `${name} is rewound; once you no longer need the old data, run rm -r ${kept}`;
@@ -79,20 +85,12 @@ export const pgbackrestBackups = async (...given: Parameters<typeof openReposito
         readText,
       ),
 
-    async restore({ to, into, isDry, ...request }) {
-      if (typeof to === 'object' && 'gtid' in to)
-        throw new UsageError(
-          "PostgreSQL has no GTIDs: write --to latest, or --to '2026-12-24 08:15:00' (UTC)",
-        );
-      return shown(await restoreInto(open, { ...request, to }, into, isDry), copyText);
-    },
+    restore: async ({ to, into, isDry, ...request }) =>
+      shown(await restoreInto(open, { ...request, to: endOf(to) }, into, isDry), copyText),
 
-    async restoreTables() {
-      throw new OperatorError(
-        'config',
-        `--table is for MySQL and MariaDB, and ${open.service} is PostgreSQL`,
-        'restore beside it, and take the table with the pg_dump that it prints: agent restore --into DIR',
-      );
+    async restoreTables({ to, ...request }) {
+      const { restoreTables } = await import('./jobs/restore-table.ts');
+      return shown(await restoreTables(open, { ...request, to: endOf(to) }), loadedText);
     },
 
     begin: ({ which, ...request }) => beginFrom(open, { ...request, begin: which }),

@@ -19,6 +19,8 @@ export interface Restore extends Work, Route {
   readonly service: string;
   /** Where tablespaces go. Absent: the data is to become the host's own, and they go where they were. */
   readonly tablespaces?: string;
+  /** The data is removed after its use, and nothing that then happens to its server is an error. */
+  readonly isThrowaway?: boolean;
   readonly doing: (words: string) => void;
 }
 
@@ -135,7 +137,8 @@ export const restoreWith = async <T extends object>(
           await ask(restore, at, `ALTER SYSTEM SET ${setting}`);
       return { ...(await use(at)), reached };
     });
-    await (relink === undefined ? noteBeginning(restore, directory, new Date()) : relink(directory));
+    if (restore.isThrowaway) await discard(restore);
+    else await (relink === undefined ? noteBeginning(restore, directory, new Date()) : relink(directory));
     return result;
   } catch (error) {
     await discard(restore);

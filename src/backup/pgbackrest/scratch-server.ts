@@ -20,6 +20,10 @@ export interface PgScratchOptions extends Work {
   readonly settings: Settings;
   /** Runs before the server, as root. */
   readonly prefix?: readonly string[];
+  /** The server's program, if only `prefix` makes it visible. */
+  readonly program?: string;
+  /** It needs no clean shutdown. */
+  readonly isThrowaway?: boolean;
 }
 
 const port = 5432;
@@ -94,9 +98,12 @@ export const withScratchServer = async <T>(
 ): Promise<T> => {
   const { directory, version, runtime, signal } = apart;
   const { user } = apart.repository.server;
-  const preloaded = { shared_preload_libraries: await preloadedIn(apart, directory, version) };
+  const preloaded = {
+    shared_preload_libraries:
+      apart.settings['shared_preload_libraries'] ?? (await preloadedIn(apart, directory, version)),
+  };
   const settings = Object.entries({ ...isolated(runtime), ...preloaded, ...apart.settings });
-  const postgres = await programOf(apart, version, 'postgres');
+  const postgres = apart.program ?? (await programOf(apart, version, 'postgres'));
   const argv = [postgres, '-D', directory, ...settings.map(([k, v]) => `--${k}=${v}`)];
   await runTool(['install', '-d', '-m', '700', '-o', user, '-g', user, runtime], signal);
   await rm(join(runtime, `.s.PGSQL.${port}.lock`), { force: true });
@@ -123,6 +130,7 @@ export const withScratchServer = async <T>(
       return again;
     });
     const result = await use({ socketDirectory: runtime, port, version });
+    if (apart.isThrowaway) return result;
     const pgCtl = await programOf(apart, version, 'pg_ctl');
     await outputOf(apart, [pgCtl, 'stop', '-D', directory, '--mode=fast', '--no-wait']);
     if (!succeeded(await running)) throw endedEarly(await ended);

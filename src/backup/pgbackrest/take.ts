@@ -14,7 +14,7 @@ import {
   timelineOf,
 } from './catalog.ts';
 import { historyName, lastRestoredIn, leadsTo, parseHistory } from './timelines.ts';
-import { ask, pgbackrest, type Work } from './tool.ts';
+import { ask, pgbackrest, type Socket, type Work } from './tool.ts';
 
 export type Kind = 'full' | 'incr';
 
@@ -42,8 +42,8 @@ export const dueNow = (
   return incremental !== undefined && isDue(incremental, newest, now) ? 'incr' : undefined;
 };
 
-/** Asks this host's own server. */
-export const askServer = async (work: Work, sql: string): Promise<string> => {
+/** Of this host's own server. */
+export const liveSocket = async (work: Work): Promise<Socket> => {
   const { server } = work.repository;
   const version = await readFile(`${server.datadir}/PG_VERSION`, 'utf8').catch(() => {
     throw new OperatorError(
@@ -52,8 +52,11 @@ export const askServer = async (work: Work, sql: string): Promise<string> => {
       'agent status says why',
     );
   });
-  return ask(work, { ...server, version: version.trim() }, sql);
+  return { ...server, version: version.trim() };
 };
+
+export const askServer = async (work: Work, sql: string): Promise<string> =>
+  ask(work, await liveSocket(work), sql);
 
 const timelineQuery = `SELECT coalesce((SELECT to_hex(received_tli) FROM pg_stat_wal_receiver), pg_walfile_name(pg_current_wal_lsn()))`;
 

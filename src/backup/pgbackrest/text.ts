@@ -3,7 +3,7 @@ import { columns } from '../../lib/columns.ts';
 import { showMoment } from '../../lib/moment.ts';
 import { showDuration, showSize } from '../../lib/quantity.ts';
 import { counted, type Style } from '../../lib/style.ts';
-import { type BackupReport, rangesText, verifiedText } from '../report/backup.ts';
+import { type BackupReport, rangesText, tableText, verifiedText } from '../report/backup.ts';
 
 export const storedText = (report: BackupReport, now: number, style: Style): string => {
   const { backups, service, target, ranges = [], rangesUnknown } = report;
@@ -39,6 +39,11 @@ export const readText = (report: BackupReport, style: Style): string =>
   ]
     .map((line) => style.good(line))
     .join('\n');
+
+export const loadedText = (report: BackupReport, style: Style): string => {
+  const { until: _, ...tables } = report;
+  return [tableText(tables, style), ...untilText(report)].join('\n');
+};
 
 const shellQuoted = (text: string): string =>
   /^[\w/.@=:-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;

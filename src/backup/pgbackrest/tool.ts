@@ -129,13 +129,19 @@ export interface Socket {
 }
 
 /** Runs a client program as the superuser. A database's name in an argument could be taken for connection settings. */
-export const client = async (work: Work, at: Socket, argv: readonly string[], database = 'postgres') => {
+export const client = async (
+  work: Work,
+  at: Socket,
+  argv: readonly string[],
+  database = 'postgres',
+  options = superuserSession,
+) => {
   const [name = '', ...args] = argv;
   const env = {
     PGHOST: at.socketDirectory,
     PGPORT: `${at.port}`,
     PGDATABASE: database,
-    PGOPTIONS: superuserSession,
+    PGOPTIONS: options,
   };
   return (
     await outputOf(work, [await programOf(work, at.version, name), '--no-password', ...args], { env })

@@ -60,6 +60,8 @@ export interface RestoredTable {
   readonly former?: string;
   /** What the table had then, and does not have now. */
   readonly leftOut: readonly string[];
+  /** Only for PostgreSQL: the statements for what the table had got since, and has lost. */
+  readonly undone?: readonly string[];
   /** The rows that a foreign key would refuse now. */
   readonly orphans: readonly string[];
 }
@@ -181,13 +183,14 @@ const untilText = ({ at, position, last, next }: Until): readonly string[] => [
 
 export const tableText = ({ restoredTables = [], until }: BackupReport, style: Style): string =>
   restoredTables
-    .flatMap(({ name, rows, former, leftOut, orphans }, n) => [
+    .flatMap(({ name, rows, former, leftOut, undone = [], orphans }, n) => [
       style.good(`${name} is in the cluster, with ${counted(rows, 'row')}`),
       'its columns, indexes and values were compared with those in the backup, and are equal',
       ...(former === undefined
         ? []
         : [`the table that it replaces is ${former}; drop it when it is no longer needed`]),
       ...(leftOut.length === 0 ? [] : [style.warn(`it is without ${leftOut.join(', ')}`)]),
+      ...undone.map((statement) => style.warn(`a later change is undone: ${statement}`)),
       ...orphans.map(style.warn),
       ...(until === undefined || n < restoredTables.length - 1 ? [] : untilText(until)),
     ])

@@ -19,10 +19,8 @@ import { backupsOf, doingOf, emitShown } from './with-backups.ts';
 
 const loadTables = async (ctx: CommandContext, tables: readonly string[]): Promise<Exit> => {
   const { options } = ctx;
-  if (['into', 'begin', 'join', 'service'].some((other) => options[other]))
-    throw new UsageError(
-      '--table loads into the MySQL or MariaDB of this host: leave out --into, --begin, --join and --service',
-    );
+  if (['into', 'begin', 'join'].some((other) => options[other]))
+    throw new UsageError('--table loads into the live database: leave out --into, --begin and --join');
   const [replaces, isDry] = [optionFlag(options, 'replace'), optionFlag(options, 'dry-run')];
   const isPending = replaces && !optionFlag(options, 'yes') && !isDry;
   const request = {
@@ -56,7 +54,8 @@ export const command: Command = {
     'and including a transaction (0-1-4711 on MariaDB, SERVER_UUID:4711 on MySQL). For PostgreSQL it\n' +
     'replays the archived WAL, entirely or up to a point in time.\n\n' +
     'With --table, the primary loads tables into the live cluster under new names, and compares\n' +
-    'each with its origin. With --replace --yes, they take the places of the current ones.',
+    'each with its origin. With --replace --yes, they take the places of the current ones.\n' +
+    'For PostgreSQL, write DATABASE.SCHEMA.TABLE unless the schema is public.',
   options: [
     valued(
       'as',
@@ -85,7 +84,12 @@ export const command: Command = {
     const effect = isPlan ? 'works' : 'changes';
     return options['table'] === undefined
       ? { effect, on: 'member' }
-      : { effect, on: 'member', safeOptions: ['table', 'from', 'to', 'as', 'replace', 'yes', 'dry-run'] };
+      : {
+          effect,
+          // One of several services may be a single server, which each host has for itself.
+          on: options['service'] === undefined ? 'member' : 'host',
+          safeOptions: ['table', 'service', 'from', 'to', 'as', 'replace', 'yes', 'dry-run'],
+        };
   },
   run: async (ctx) => {
     const [into, tables] = [optionText(ctx.options, 'into'), optionList(ctx.options, 'table')];

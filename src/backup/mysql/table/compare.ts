@@ -1,4 +1,5 @@
 /** Compares a loaded table with its origin, in definition and in values. */
+import type { Checksums } from '../../runner/checksums.ts';
 import { type Column, isListed, type Session, sqlName, type TableName } from './definition.ts';
 import { columnIn, type Definition } from './exact-definition.ts';
 
@@ -36,13 +37,6 @@ export const definitionDifferences = (origin: Definition, copy: Definition): rea
   return [...new Set([...one.keys(), ...other.keys()])].filter((part) => one.get(part) !== other.get(part));
 };
 
-export interface Checksums {
-  readonly rows: number;
-  /** Of whole rows, and of each column. They are sums, so the order of the rows does not count. */
-  readonly whole: string;
-  readonly columns: ReadonlyMap<string, string>;
-}
-
 /** A FLOAT is printed with six digits, and a date in MySQL's JSON like a string. */
 const checksumOf = ({ column, type }: Column): string => {
   if (type === 'float' || type === 'double') return `CRC32(${column} * 1e0)`;
@@ -68,13 +62,4 @@ export const checksumsOf = async (
   };
 };
 
-export const differingColumns = (origin: Checksums, copy: Checksums): readonly string[] =>
-  [...origin.columns].flatMap(([column, sum]) => (copy.columns.get(column) === sum ? [] : column));
-
-/** Undefined if the values are equal. */
-export const valueDifference = (origin: Checksums, copy: Checksums): string | undefined => {
-  if (origin.rows !== copy.rows) return `${copy.rows} of its ${origin.rows} rows have arrived`;
-  const columns = differingColumns(origin, copy).map((column) => `column ${column}`);
-  if (columns.length > 0) return `the values of ${columns.join(', ')} differ`;
-  return origin.whole === copy.whole ? undefined : 'its values are in other rows';
-};
+export { differingColumns, valueDifference } from '../../runner/checksums.ts';

@@ -5,7 +5,7 @@ import { rename, rmdir } from '../../../host/files/guarded.ts';
 import { OperatorError } from '../../../model/errors.ts';
 import type { Doing, RestoreRequest } from '../../backups.ts';
 import type { BackupReport } from '../../report/backup.ts';
-import { planText } from '../../report/restore-plan.ts';
+import { planText, type RestorePlan } from '../../report/restore-plan.ts';
 import { openNotes, runJob } from '../../runner/job.ts';
 import { isAccessible } from '../../runner/tool.ts';
 import { freeBytes } from '../../store/room.ts';
@@ -27,7 +27,11 @@ export interface RepositoryRestore extends RestoreRequest {
 export const runtimeOf = ({ paths, service }: OpenRepository, kind: string): string =>
   join(paths.runtime, `${kind}-${service}`);
 
-const untilOf = (backup: Stored, to: End, reached: { readonly position: string; readonly at?: string }) =>
+export const untilOf = (
+  backup: Stored,
+  to: End,
+  reached: { readonly position: string; readonly at?: string },
+) =>
   to === undefined
     ? {}
     : { until: { position: reached.position, at: reached.at ?? new Date(backup.ended).toISOString() } };
@@ -41,18 +45,49 @@ const needPlace = async (open: OpenRepository, parent: string): Promise<void> =>
   );
 };
 
+/** A restore into the scratch directory. The caller holds a lock for `kind`. */
+export const scratchRestore = async (
+  open: OpenRepository,
+  wanted: RepositoryRestore,
+  kind: string,
+  scratch = open.repository.scratch,
+): Promise<Restore> => {
+  const route = await routeTo(open, await readRepositoryCatalog(open), wanted);
+  const directory = join(resolve(scratch), `hostkeel-${kind}-${open.service}`);
+  await needPlace(open, dirname(directory));
+  return {
+    ...open,
+    ...wanted,
+    ...route,
+    directory,
+    tablespaces: `${directory}.tablespaces`,
+    runtime: runtimeOf(open, kind),
+  };
+};
+
+/** `shown`: the directory that the operator knows. */
+export const showPlan = async (
+  { backup, directory, doing }: Restore,
+  shown: string,
+): Promise<RestorePlan> => {
+  const plan = {
+    directory: shown,
+    neededBytes: backup.line.dataBytes ?? 0,
+    freeBytes: await freeBytes(dirname(directory)),
+  };
+  for (const line of [`backup ${backup.id}`, ...planText(plan, backup.line)]) doing(line);
+  return plan;
+};
+
 export const verifyRepositoryBackup = (
   open: OpenRepository,
   wanted: RepositoryRestore,
   scratch = open.repository.scratch,
 ): Promise<BackupReport | undefined> =>
   runJob(open, verifyJobOf(open), async (notes) => {
-    const { backup, timeline } = await routeTo(open, await readRepositoryCatalog(open), wanted);
+    const restore = await scratchRestore(open, wanted, 'proof', scratch);
+    const { backup } = restore;
     const { id } = backup;
-    const directory = join(resolve(scratch), `hostkeel-proof-${open.service}`);
-    const places = { directory, tablespaces: `${directory}.tablespaces`, runtime: runtimeOf(open, 'proof') };
-    const restore: Restore = { ...open, ...wanted, ...places, backup, timeline };
-    await needPlace(open, dirname(directory));
     const status = await readVerifyNotes(open);
     await notes.write({ ...status, proving: { id, at: Date.now(), scratch } });
     try {
@@ -153,12 +188,7 @@ export const restoreInto = (
       tablespaces,
       runtime: runtimeOf(open, 'restore'),
     };
-    const plan = {
-      directory: into,
-      neededBytes: backup.line.dataBytes ?? 0,
-      freeBytes: await freeBytes(dirname(into)),
-    };
-    for (const line of [`backup ${backup.id}`, ...planText(plan, backup.line)]) wanted.doing(line);
+    const plan = await showPlan(restore, into);
     const pgCtl = await programOf(open, backup.version, 'pg_ctl');
     if (isDry) return needRoom(restore).then(() => ({ ...open.report([backup]), plan }));
     const { reached } = await restoreWith(restore, async () => ({}));
