@@ -33,17 +33,23 @@ export const chooseService = (
   );
 };
 
-/** Without any service that has backups, the verbs say what the configuration lacks. */
-export const openBackups = async (options: BackupOptions, wanted: string | undefined): Promise<Backups> => {
-  const mysql = async () => (await import('./mysql/index.ts')).mysqlBackups(options);
+/** Undefined unless the command is about a PostgreSQL that has backups. */
+export const findRepository = async (options: BackupOptions, wanted: string | undefined) => {
   const opened = await openAgent({ paths: options.paths, env: options.env });
   // An assembly may ask the cloud, and MySQL's verbs make their own.
   const hasPostgresql = Object.values(opened.agent.config.services).some(
     ({ profile }) => profile === 'postgresql',
   );
-  if (wanted === undefined && !hasPostgresql) return mysql();
+  if (wanted === undefined && !hasPostgresql) return undefined;
   const { services } = await opened.agent.assembly(options.signal);
   const { name = '', repository } = chooseService(services, wanted) ?? {};
-  if (repository === undefined) return mysql();
-  return (await import('./pgbackrest/index.ts')).pgbackrestBackups(options, opened, name, repository);
+  return repository && ([opened, name, repository] as const);
+};
+
+/** Without any service that has backups, the verbs say what the configuration lacks. */
+export const openBackups = async (options: BackupOptions, wanted: string | undefined): Promise<Backups> => {
+  const found = await findRepository(options, wanted);
+  return found === undefined
+    ? (await import('./mysql/index.ts')).mysqlBackups(options)
+    : (await import('./pgbackrest/index.ts')).pgbackrestBackups(options, ...found);
 };

@@ -19,8 +19,7 @@ const never = '9999-12-31T00:00:00.000Z';
 /** The cluster as it is now. Throws unless every member can take part, because the next incarnation waits for all. */
 export const checkClusterCanRewind = async ({ paths, env, signal }: BackupOptions) => {
   const { agent, state } = await openAgent({ paths, env });
-  const { collector, ports, services, config } = await agent.assembly(signal);
-  const databases = Object.values(config.services).filter(({ profile }) =>
+  const databases = Object.values(agent.config.services).filter(({ profile }) =>
     ['mysql', 'postgresql'].includes(profile),
   );
   if (databases.some(({ options }) => options['source']))
@@ -29,6 +28,7 @@ export const checkClusterCanRewind = async ({ paths, env, signal }: BackupOption
       'the option source is set: a rewind would make this cluster writable beside its source',
       `once the source takes no more writes, remove that option on all hosts, and run ${reloadAgent}`,
     );
+  const { collector, ports, services } = await agent.assembly(signal);
   const ctx = { signal, deadlineMs: askMs };
   const facts = await collector.base(state.now(), { membersMs: 0, secretsMs: 0, rolesMs: 0 }, false, ctx);
   const { members, roles, peers } = facts;

@@ -72,11 +72,11 @@ const reachedOf = async (restore: Restore, at: Socket): Promise<Reached> => {
   return { position, ...(ms === '' ? {} : { at: new Date(Number(ms)).toISOString() }) };
 };
 
-export const needRoom = async ({
-  directory,
-  backup,
-}: Pick<Restore, 'directory' | 'backup'>): Promise<void> => {
-  const [free, needed] = [await freeBytes(dirname(directory)), backup.line.dataBytes ?? 0];
+export const needRoom = async (
+  { directory, backup }: Pick<Restore, 'directory' | 'backup'>,
+  needed = backup.line.dataBytes ?? 0,
+): Promise<void> => {
+  const free = await freeBytes(dirname(directory));
   if (free >= needed) return;
   throw new OperatorError(
     'unavailable',

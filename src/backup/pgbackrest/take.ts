@@ -2,6 +2,7 @@
 
 import { readFile } from '../../host/files/guarded.ts';
 import { nextAfter } from '../../lib/cron.ts';
+import { messageOf } from '../../lib/message.ts';
 import type { Schedule } from '../../model/backup.ts';
 import { OperatorError } from '../../model/errors.ts';
 import { archiveTimeoutMs, type Repository } from '../../model/repository.ts';
@@ -162,4 +163,14 @@ const untilArchived = async (work: Work, before: number): Promise<unknown> =>
 export const archiveNow = async (work: Work): Promise<void> => {
   await askServer(work, 'SELECT txid_current()');
   await untilArchived(work, await unarchived(work));
+};
+
+/** For work that can do without the last WAL. Only a primary can archive that. */
+export const archiveFirst = async (work: Work, doing: (words: string) => void): Promise<void> => {
+  try {
+    if (await isPrimary(work)) await archiveNow(work);
+  } catch (error) {
+    work.signal.throwIfAborted();
+    doing(`the last WAL is not archived: ${messageOf(error)}`);
+  }
 };

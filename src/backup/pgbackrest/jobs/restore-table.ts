@@ -1,6 +1,5 @@
 /** `agent restore --table` with pgBackRest: restores a backup beside the primary, and loads some of its tables into the live server. */
 import { dirname } from 'node:path';
-import { messageOf } from '../../../lib/message.ts';
 import { identifier, literal } from '../../../lib/postgresql-quote.ts';
 import { shellWord } from '../../../lib/shell.ts';
 import { OperatorError } from '../../../model/errors.ts';
@@ -13,7 +12,7 @@ import { exists, relationsOf } from '../table/definition.ts';
 import { showName, sqlName, type WantedTable, wantedTables } from '../table/names.ts';
 import { noTableThen, otherKindOf } from '../table/origin.ts';
 import { transferTables } from '../table/transfer.ts';
-import { archiveNow, askServer, isPrimary, liveSocket } from '../take.ts';
+import { archiveFirst, askServer, isPrimary, liveSocket } from '../take.ts';
 import type { End } from '../timelines.ts';
 import { ask, type Socket } from '../tool.ts';
 import { type OpenRepository, withServiceLock } from './open.ts';
@@ -113,11 +112,7 @@ export const restoreTables = async (
   const request = { ...wanted, tables: wantedTables(wanted, new Date()) };
   await checkLive(open, request);
   return withServiceLock(open, 'restore', async () => {
-    if (to !== undefined)
-      await archiveNow(open).catch((error: unknown) => {
-        open.signal.throwIfAborted();
-        doing(`the last WAL is not archived: ${messageOf(error)}`);
-      });
+    if (to !== undefined) await archiveFirst(open, doing);
     const restore = await scratchRestore(open, wanted, 'table', wanted.scratch);
     await discard(restore);
     const planned = {

@@ -6,7 +6,6 @@ import { readdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { syncDirectory } from '../../../host/files/atomic.ts';
 import { rename } from '../../../host/files/guarded.ts';
-import { messageOf } from '../../../lib/message.ts';
 import { OperatorError } from '../../../model/errors.ts';
 import { docPage } from '../../../model/remedies.ts';
 import { rewindNames } from '../../../model/repository.ts';
@@ -16,7 +15,7 @@ import { isAccessible } from '../../runner/tool.ts';
 import { readRepositoryCatalog } from '../catalog.ts';
 import { needRoom, type Restore, restoreWith } from '../restore.ts';
 import { tablespacesOf } from '../tablespaces.ts';
-import { archiveNow, isPrimary } from '../take.ts';
+import { archiveFirst, archiveNow, isPrimary } from '../take.ts';
 import { routeTo } from '../timelines.ts';
 import { claim } from './begin.ts';
 import { type OpenRepository, withServiceLock } from './open.ts';
@@ -82,9 +81,7 @@ export const orderRewind = (open: OpenRepository, wanted: RewindRequest): Promis
     const { directory } = restore;
     await restoreWith(restore, () => claim(open, directory).then(() => ({})));
     // Another rewind can reach only what a later commit follows. The old data is kept, so a failure stops nothing.
-    await archiveIfUp(open).catch((error: unknown) =>
-      wanted.doing(`the last WAL is not archived: ${messageOf(error)}`),
-    );
+    await archiveFirst(open, wanted.doing);
     open.signal.throwIfAborted();
     await rename(directory, beside(open, rewindNames.ready));
     await syncDirectory(dirname(directory));

@@ -2,13 +2,15 @@
  * Moves tables of one database from a private server on restored data into the live primary. Their rows wait in unlogged tables.
  * One transaction then puts them in place, and commits only if each table equals its origin.
  */
+import { showSize } from '../../../lib/quantity.ts';
 import { OperatorError } from '../../../model/errors.ts';
 import type { Doing } from '../../backups.ts';
 import type { RestoredTable } from '../../report/backup.ts';
 import { type Checksums, valueDifference } from '../../runner/checksums.ts';
+import { freeBytes } from '../../store/room.ts';
 import { checksumsOf, copyRows, type Database, withDatabase } from '../rows.ts';
 import type { Work } from '../tool.ts';
-import { columnsOf, dependentsOf, exists, relationsOf, rowsOf, writable } from './definition.ts';
+import { columnsOf, dependentsOf, exists, relationsOf, rowsOf, treeOf, writable } from './definition.ts';
 import { addForeignKeys, foreignKeysAround, markOrphans } from './foreign-keys.ts';
 import { defineCopy, forgetDroppedRoles, keepPrivate, statementsForMissing } from './missing.ts';
 import { showName, sqlName, type WantedTable } from './names.ts';
@@ -51,6 +53,8 @@ const stage = async (
   await live.ask(
     `CREATE UNLOGGED TABLE ${staged} (${columns.map(({ name, type }) => `${name} ${type}`).join()})`,
   );
+  // Default privileges must not show these rows to anybody.
+  await live.ask(`ALTER TABLE ${staged} ENABLE ROW LEVEL SECURITY`);
   const checksums = await checksumsOf(restored, rowsOf(table), columnNames(origin));
   doing(`loading the rows of ${showName(wanted.name)} into the primary: ${checksums.rows}`);
   await copyRows(transfer, restored, `SELECT ${list} FROM ${rowsOf(table)}`, live.at, `${staged} ${target}`);
@@ -90,6 +94,26 @@ const asCopy = async (transfer: Transfer, load: Load): Promise<Load> => {
   };
 };
 
+/** A full disk would stop the primary. The rows are there three times: waiting, in their table, and in the WAL. */
+const needLiveRoom = async ({ repository, tables, restored, live, replaces }: Transfer): Promise<void> => {
+  let needed = 0;
+  for (const { name } of tables) {
+    const sizeOn = async ({ value }: Database) =>
+      Number(
+        await value(`SELECT sum(pg_total_relation_size(id)) FROM ${treeOf(sqlName(name))} AS tree (id)`),
+      );
+    needed += 3 * (await sizeOn(restored)) + (replaces ? await sizeOn(live) : 0);
+  }
+  const { datadir } = repository.server;
+  const free = await freeBytes(datadir);
+  if (free < needed)
+    throw new OperatorError(
+      'unavailable',
+      `the tables need ${showSize(needed)} in ${datadir}, whose disk has ${showSize(free)} left`,
+      'make room, name fewer tables, or put --scratch on another disk',
+    );
+};
+
 const stageAll = async (transfer: Transfer): Promise<readonly Load[]> => {
   const { tables, restored, live, replaces } = transfer;
   const roles = await forgetDroppedRoles(
@@ -108,6 +132,7 @@ const stageAll = async (transfer: Transfer): Promise<readonly Load[]> => {
     );
   for (const origin of replaces ? origins.values() : []) await refuseMisfit(live, origin);
   await live.ask(dropStaging, `CREATE SCHEMA ${staging}`);
+  await needLiveRoom(transfer);
   const loads: Load[] = [];
   for (const [n, [wanted, origin]] of [...origins].entries()) {
     const load = await stage(transfer, wanted, origin, `${staging}.rows_${n + 1}`);
@@ -239,7 +264,7 @@ export const transferTables = async (transfer: Transfer): Promise<readonly Resto
     throw new OperatorError(
       'refused',
       `${live.name} no longer fits what the backup has, so none of its tables is changed: ${error.message}${detail}`,
-      `create what is missing, or drop what is in the way, and run this again; or ${replaces ? besideInstead : byHand}`,
+      `create what is missing, or rename or drop what is in the way, and run this again; or ${replaces ? besideInstead : byHand}`,
     );
   } finally {
     // What stays is dropped by the next run.
