@@ -11,13 +11,28 @@ import { type RepositoryCatalog, readRepositoryCatalog } from '../catalog.ts';
 import { walkArchive } from '../continuity.ts';
 import { carriedOver, type Part, primaryPart, type Request, replicaPart } from '../members.ts';
 import { needServer, primaryOptions, type Source, sourceOf, whileFollowing } from '../standby.ts';
-import { dueHere, isPrimary, type Kind, openRepositoryCatalog, takeBackup } from '../take.ts';
+import { askServer, dueHere, isPrimary, type Kind, openRepositoryCatalog, takeBackup } from '../take.ts';
 import { failureOf, seen, takenReport } from './backup.ts';
 import { backupJobOf, type OpenRepository, readVerifyNotes } from './open.ts';
 
+/** A read replica may have WAL that the next primary lacks. A physical standby has no writable primary, which pgBackRest needs. */
+const whyNever = async (open: OpenRepository): Promise<string | undefined> => {
+  const query = `SELECT CASE WHEN current_setting('hostkeel.reader', true) = 'on' THEN 'this server is a read replica'
+    WHEN current_setting('hostkeel.leads', true) <> '' THEN 'this cluster is a standby' END`;
+  const { peers } = await open.members();
+  const own = await askServer(open, query).catch(() => '');
+  return (
+    own ||
+    ([...peers.values()].some(({ source }) => source?.physical) ? 'this cluster is a standby' : undefined)
+  );
+};
+
 /** Reads the repository, and decides what this member does. */
 const look = async (open: OpenRepository, request: Request, noted: BackupJobStatus) => {
-  const [members, leads, source] = [await open.members(), await isPrimary(open), await sourceOf(open)];
+  const [members, leads, never] = [await open.members(), await isPrimary(open), await whyNever(open)];
+  if (never !== undefined && request.wanted !== 'due')
+    throw new OperatorError('refused', never, 'run it on a voter of the writable cluster');
+  const source = never === undefined ? await sourceOf(open) : undefined;
   const asReplica = leads
     ? undefined
     : replicaPart(members, request, source !== undefined, locationOf(open.repository));
