@@ -33,7 +33,7 @@ const methodOf = async ({ paths }: CommandContext): Promise<keyof typeof jobs> =
   const postgresql = Object.values(services).filter(({ profile }) => profile === 'postgresql');
   if (postgresql.length === 0 || replicatedIn(services)?.protocol === 'mysql') return 'mysql';
   const source = postgresql.map(({ options }) => options['source']).find(isFields);
-  if (source === undefined)
+  if (!isFields(source))
     throw new OperatorError(
       'refused',
       'this cluster has no option source',
