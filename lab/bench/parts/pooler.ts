@@ -34,7 +34,7 @@ const byHand: Contender = {
   switchover: pausedSwitchover,
 };
 
-const [burstSeconds, bursts] = [2, 3];
+const [burstReads, bursts] = [4_000, 3];
 const reads = [1, 8].flatMap((clients) => (['direct', 'pooled'] as const).map((way) => ({ clients, way })));
 
 const readRate = async (client: Host, to: string, clients: number): Promise<number> => {
@@ -43,7 +43,7 @@ const readRate = async (client: Host, to: string, clients: number): Promise<numb
     '--select-only',
     '--protocol=prepared',
     `--client=${clients}`,
-    `--time=${burstSeconds}`,
+    `--transactions=${burstReads / clients}`,
   ];
   return Number(/^tps = ([\d.]+)/m.exec(await client.run(['pgbench', ...how, to], asShop))?.[1]);
 };
@@ -66,6 +66,8 @@ const measureOne = async (cluster: Cluster, contender: Contender, switchovers: n
     pooled: contender.through,
     direct: `host=${(await primaryHostOf(cluster.hosts)).address} user=shop`,
   };
+  // The pool's connections are opened first.
+  await readRate(client, to.pooled, 8);
   const rates = reads.map((): number[] => []);
   for (let burst = 0; burst < bursts; burst++)
     for (const [i, { clients, way }] of reads.entries())
@@ -135,6 +137,6 @@ export const pooler: Part = {
 
 - **The pause** is the longest time between two commits of four clients, at 20 transactions a second.
 - **Patroni** has its shortest timers. A script sends PAUSE, asks its API for the switchover, and sends RELOAD and RESUME as soon as the successor is promoted.
-- **Reads** are ${bursts} runs of \`pgbench --select-only\` for ${burstSeconds} s each. With hostkeel they pass HAProxy too, and every connection has TLS; with Patroni none has.`,
+- **Reads** are ${bursts} runs of \`pgbench --select-only\` with ${burstReads} reads each. With hostkeel they pass HAProxy too, and every connection has TLS; with Patroni none has.`,
   here: measure,
 };

@@ -114,6 +114,19 @@ export const removalWants = (input: Input): readonly Want[] => {
   const [{ unitName, unitPath, files }, because] = [poolerPlacesOf(input), 'the option pooler is gone'];
   return [
     { ...runningUnit(unitName, [], rule, because), running: false, ifPresent: true },
-    ...[unitPath, ...Object.values(files)].map((path): Want => ({ kind: 'absent', path, because })),
+    { kind: 'absent', path: unitPath, because },
+    // No copy of the passwords is kept for a rollback.
+    ...Object.values(files).map(
+      (path): Want => ({
+        kind: 'do',
+        step: {
+          id: `${input.service}/file.remove/${path}`,
+          kind: 'file.remove',
+          path,
+          lasting: true,
+          because,
+        },
+      }),
+    ),
   ];
 };
