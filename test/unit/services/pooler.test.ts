@@ -66,7 +66,10 @@ it.for([
   ['trixie', undefined, false],
   ['trixie', '1.9.0', true],
 ] as const)('on %s with PgBouncer %s, warns of prepared statements: %s', async ([name, version, warns]) => {
-  const files = { exists: async () => version !== undefined, text: async () => `VERSION_CODENAME=${name}\n` };
+  const files = {
+    exists: async () => version !== undefined,
+    bytes: async () => Buffer.from(`VERSION_CODENAME=${name}\n`),
+  };
   const run = async () => ({
     code: 0,
     signal: null,

@@ -5,7 +5,7 @@ import { preparedProblem } from './pgbouncer.ts';
 import { program } from './places.ts';
 
 type Ports = Pick<ServicePorts, 'processes'> & {
-  readonly files: Pick<ServicePorts['files'], 'exists' | 'text'>;
+  readonly files: Pick<ServicePorts['files'], 'exists' | 'bytes'>;
 };
 
 /** Undefined if it is not installed. */
@@ -28,9 +28,10 @@ const packaged = new Map([
 
 /** Before its installation, it is the distribution's version that counts. */
 export const versionAdvice = async (ports: Ports, ctx: CallContext): Promise<string | undefined> => {
-  const release = await ports.files.text('/etc/os-release').catch(() => '');
+  // It is a link.
+  const release = await ports.files.bytes('/etc/os-release').then(String, () => '');
   const version =
     (await installedVersion(ports, ctx).catch(() => undefined)) ??
-    packaged.get(/^VERSION_CODENAME="?(\w+)/m.exec(release ?? '')?.[1] ?? '');
+    packaged.get(/^VERSION_CODENAME="?(\w+)/m.exec(release)?.[1] ?? '');
   return version && preparedProblem(version);
 };
