@@ -2,6 +2,7 @@
 
 import { again, poll } from '../../lib/poll.ts';
 import type { Exit } from '../../model/errors.ts';
+import { docPage } from '../../model/remedies.ts';
 import type { UpgradeReport, UpgradeRequest } from '../../model/upgrade.ts';
 import { UsageError } from '../../model/usage-error.ts';
 import {
@@ -90,13 +91,13 @@ const conflicts = [
 ] as const;
 
 const run = async (ctx: CommandContext): Promise<Exit> => {
+  if (['check', 'scratch', 'service'].some((name) => ctx.options[name]))
+    return (await import('./upgrade-check.ts')).runCheck(ctx);
   await refuseOnPostgresql(
     ctx,
-    'agent upgrade is for MySQL and MariaDB: PostgreSQL does not stream between major versions, and a minor upgrade needs no command',
-    'for a minor upgrade, install the package on each host or refresh the instances; the agent restarts the replicas in turn, then asks for a switchover',
+    'a major upgrade of PostgreSQL is a move into a new cluster, and a minor upgrade needs only the new package on each host',
+    `rehearse with agent upgrade --check, then follow ${docPage('postgresql/upgrades')}`,
   );
-  if (ctx.options['check'] || ctx.options['scratch'])
-    return (await import('./upgrade-check.ts')).runCheck(ctx);
   const both = conflicts.find((names) => names.every((name) => ctx.options[name]));
   if (both !== undefined) throw new UsageError(`--${both[0]} and --${both[1]} exclude each other`);
   (await packages()).checkVersion(optionText(ctx.options, 'to'));
@@ -139,7 +140,8 @@ export const command: Command = {
     'backup, upgrades one replica at a time, and switches over. The old primary keeps its version until\n' +
     '--finish or --rollback. Run it on any host. The agents do the work, and go on if it is interrupted.\n\n' +
     'Without --yes it shows the plan and exits 2, or shows the upgrade that is under way. Exits 1 if a\n' +
-    'step has failed (it is retried), 4 if it is refused, 75 after the timeout.',
+    'step has failed (it is retried), 4 if it is refused, 75 after the timeout.\n\n' +
+    'PostgreSQL has only --check, which rehearses the move into a major version, by default --to 17.',
   options: [
     valued(
       'to',
@@ -148,6 +150,7 @@ export const command: Command = {
     ),
     flag('check', 'rehearse on a restored backup, and name what would break; exits 1 if something would'),
     valued('scratch', 'DIR', 'with --check: a directory with room for all data'),
+    valued('service', 'NAME', 'with --check: the service, if several have backups'),
     flag('yes', 'start, or go on watching'),
     flag('finish', 'upgrade the old primary too, which ends the way back'),
     flag('rollback', 'switch back to the old version, and rebuild the upgraded hosts with it'),

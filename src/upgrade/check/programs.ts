@@ -1,5 +1,6 @@
 /** Unpacks another version's packages into a directory. None is installed, and none of their scripts runs. */
 import { runTool } from '../../backup/runner/tool.ts';
+import { shellWord } from '../../lib/shell.ts';
 import { OperatorError } from '../../model/errors.ts';
 import { type ServerRelease, usesDpkg } from '../packages.ts';
 
@@ -15,18 +16,20 @@ const fetches = {
 apt-get --simulate --no-install-recommends install "$@" >plan || { tail -n 5 plan >&2; exit 1; }
 sed -nE 's/^Inst (\\S+) (\\[\\S+\\] )?\\((\\S+) .*/\\1=\\3/p' plan | xargs -r apt-get -qq download
 for file in *.deb; do dpkg-deb --fsys-tarfile "$file" | unpack; done
-dpkg-query --listfiles "\${@%%=*}" $(sed -nE 's/^Remv (\\S+).*/\\1/p' plan) >old`,
+: >old
+[ "$APT_CONFIG" ] || dpkg-query --listfiles "\${@%%=*}" $(sed -nE 's/^Remv (\\S+).*/\\1/p' plan) >old`,
   rpm: `
 dnf -q -y install --downloadonly --downloaddir=. "\${@/=/-}"
 for file in *.rpm; do rpm --checksig "$file" | grep 'signatures OK'; rpm2archive - <"$file" | unpack --gzip; done
 rpm --query --list "\${@%%=*}" >old`,
 };
 
-/** An empty file hides a plugin that the new version lacks. */
+/** An empty file hides a plugin that the new version lacks. PostGIS leaves the names of its extensions to update-alternatives. */
 const finish = `
 sed -n '\\,^/usr/.*/plugin/.*\\.so$,p' old | while read -r plugin; do
   [ -e "../tree$plugin" ] || [ -L "../tree$plugin" ] || install -D -m 644 /dev/null "../tree$plugin"
 done
+for file in ../tree/usr/share/postgresql/*/extension/*-[0-9].control; do cp "$file" "\${file%-*}.control"; done
 cd ..; rm -r packages`;
 
 const overlay =
@@ -34,11 +37,13 @@ const overlay =
 
 /** Returns the command prefix under which a program, and no other process, sees /usr as it would be after the upgrade. */
 export const unpackRelease = async (
-  { version, packages }: ServerRelease,
+  { version, packages }: Pick<ServerRelease, 'version' | 'packages'>,
   directory: string,
   signal: AbortSignal,
+  /** Of an apt apart from the host's, whose packages replace none. */
+  aptConfig?: string,
 ): Promise<readonly string[]> => {
-  const script = `${start}${fetches[usesDpkg() ? 'dpkg' : 'rpm']}${finish}`;
+  const script = `${aptConfig === undefined ? '' : `export APT_CONFIG=${shellWord(aptConfig)}\n`}${start}${fetches[usesDpkg() ? 'dpkg' : 'rpm']}${finish}`;
   const prefix = ['unshare', '--mount', '--', 'sh', '-c', overlay, directory];
   try {
     await runTool(['bash', '-c', script, directory, ...packages], signal, 3_600_000);
@@ -47,9 +52,11 @@ export const unpackRelease = async (
     throw new OperatorError(
       'unavailable',
       `cannot download ${version}: ${error.message}`,
-      usesDpkg()
-        ? `apt-get install --download-only ${packages.join(' ')} shows more`
-        : 'look at /etc/yum.repos.d',
+      aptConfig !== undefined
+        ? 'check the mirrors in /etc/apt, and run this again'
+        : usesDpkg()
+          ? `apt-get install --download-only ${packages.join(' ')} shows more`
+          : 'look at /etc/yum.repos.d',
     );
   }
   return prefix;

@@ -28,10 +28,12 @@ export interface ChangedDefault {
   readonly to: string;
 }
 
-export type Phase = 'download' | 'restore' | 'upgrade' | 'replay' | 'inspection';
+export type Phase = 'download' | 'restore' | 'upgrade' | 'replay' | 'schema' | 'rows' | 'inspection';
 
 export interface CheckReport {
   readonly schema: 'hostkeel/upgrade-check/1';
+  /** Only for PostgreSQL, whose data is moved into a new server. It has no `logs`. */
+  readonly service?: string;
   readonly from: string;
   readonly to: string;
   readonly backup: string;
@@ -70,6 +72,7 @@ export const checkText = (report: CheckReport, style: Style): string => {
   const times = Object.entries(tookMs).map(([phase, ms]) => `${phase} ${showDuration(ms)}`);
   const replay =
     logs === undefined ? 'the replay was not completed' : `${counted(logs, 'binary log')} replayed`;
+  const how = report.service === undefined ? `upgraded, ${replay}` : 'restored with its WAL, moved';
   return [
     defaults.length === 0
       ? []
@@ -79,7 +82,7 @@ export const checkText = (report: CheckReport, style: Style): string => {
         ],
     findingLines([...error, ...warning], style),
     [
-      `backup ${backup} (${showSize(dataBytes)}): ${tables === undefined ? 'not upgraded, so its tables and binary logs are unchecked' : `upgraded, ${replay}, ${counted(tables, 'table')} checked`}`,
+      `backup ${backup} (${showSize(dataBytes)}): ${tables === undefined ? 'not upgraded, so its tables and binary logs are unchecked' : `${how}, ${counted(tables, 'table')} checked`}`,
       `took: ${times.join(', ')}`,
       style.strong(
         `${from} → ${to}: ${counted(error.length, 'error')}, ${counted(warning.length, 'warning')}`,

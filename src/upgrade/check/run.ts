@@ -21,18 +21,12 @@ import { checkVersion, offeredRelease, type ServerRelease } from '../packages.ts
 import { type Asked, askedAt } from './ask.ts';
 import { inspect } from './inspect.ts';
 import { unpackRelease } from './programs.ts';
-import type { CheckReport, Finding, Phase } from './report.ts';
+import { type CheckRequest, type Lap, programBytes, stopwatch } from './rehearsal.ts';
+import type { CheckReport, Finding } from './report.ts';
 import { type Version, versionUnder } from './servers.ts';
 import { compareSettings, readSettings, type Setting } from './settings.ts';
 
-export interface CheckOptions extends BackupOptions {
-  readonly to: string | undefined;
-  readonly scratch: string | undefined;
-  readonly doing: (words: string) => void;
-}
-
-/** Room for the packages, unpacked too, and for a server without data. */
-const programBytes = 2 ** 30;
+export type CheckOptions = BackupOptions & CheckRequest;
 
 const newerRelease = async ({ paths, env, to, signal, doing }: CheckOptions): Promise<ServerRelease> => {
   doing('reading the package lists');
@@ -54,8 +48,7 @@ interface Rehearsal {
   readonly next: Version;
   readonly prefix: readonly string[];
   readonly settings: readonly Setting[];
-  /** Ends a phase; without a name, one that is not reported. */
-  readonly lap: (phase?: Phase) => void;
+  readonly lap: Lap;
 }
 
 const remedies = {
@@ -159,12 +152,7 @@ const rehearse = async (
   const live = askedAt(sql, own.settings.server.socket, signal);
   const settings = await readSettings(old, live, signal);
   const release = await newerRelease(options);
-  const tookMs: { [phase in Phase]?: number } = {};
-  let since = performance.now();
-  const lap = (phase?: Phase): void => {
-    if (phase !== undefined) tookMs[phase] = Math.round(performance.now() - since);
-    since = performance.now();
-  };
+  const { tookMs, lap } = stopwatch();
   await mkdir(top, { mode: 0o700 });
   try {
     doing(`downloading ${release.version}`);

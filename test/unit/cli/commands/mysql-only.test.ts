@@ -4,8 +4,8 @@ import { expect, it, onTestFinished } from 'vitest';
 import { testHost } from '../../../support/builders/host.ts';
 
 it.for([
-  ['upgrade --yes', 'install the package on each host'],
-  ['upgrade --check', 'install the package on each host'],
+  ['upgrade --yes', 'postgresql/upgrades.md'],
+  ['upgrade --check', 'set the option backup'],
   ['cutover', 'agent switchover'],
 ] as const)('refuses agent %s, and says what to do instead', async ([line, remedy]) => {
   const host = testHost();
