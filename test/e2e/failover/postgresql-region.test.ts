@@ -88,6 +88,8 @@ it('copies its source and follows it, without acknowledging or making backups', 
   expect(await sql(east, 'SELECT slot_name FROM pg_replication_slots')).toMatch(/^hostkeel__standby_\w+$/);
   expect((await cutover(leader, 4, '--yes')).reasons?.[0]?.remedy).toContain('--demote');
   await cutover(leader, 4, '--source-gone', '--yes');
+  const refusal = { code: 4, stderr: expect.stringContaining('is a standby') };
+  for (const host of west) expect(await agent(host, 'backup', 'now')).toMatchObject(refusal);
   expect(await backupsOf('orders')).toBe('');
 });
 
@@ -95,7 +97,6 @@ it('stays a standby through a failover without the option, and through a switcho
   const lost = await leaderOf(west);
   await reconfigure(west, yamlOf('orders', 3));
   await expect.poll(async () => (await agent(lost, 'check')).stdout, patiently).toContain('put it back');
-  console.log((await agent(lost, 'status')).stdout);
   await lost.pullPlug();
   const next = await leaderOf(without(west, lost));
   expect(await Promise.all(without(west, lost).map(isWritable))).toEqual([false, false]);
@@ -138,21 +139,22 @@ it("follows a replica of its source, also after the source's failover", async ()
   await untilFollowed(ledger, [east, ...rest]);
   const primary = await primaryHostOf(rest);
   await expect.poll(() => followedBy(east), patiently).toBe(without(rest, primary)[0]?.address);
+  expect((await cutover(primary, 4, '--demote', '--yes')).reasons?.at(-1)?.because).toContain(lost.name);
+  await lost.boot('started');
+  await untilWhole(west);
 });
 
-const running = () => west.filter((host) => host.leaderPid() !== undefined);
-
-it('hands the writes back while a host is lost, and every server has every row', async () => {
+it('hands the writes back, and every server has every row', async () => {
   const { printing } = await awaitingCutover(east);
-  await cutover(await primaryHostOf(running()), 0, '--demote', '--yes');
+  await cutover(await primaryHostOf(west), 0, '--demote', '--yes');
   expect(await printing).toContain('The cluster is writable.');
-  await untilFollowed(ledger, running());
-  expect(await Promise.all(running().map(isWritable))).toEqual([false, false]);
-  expect(faultsIn(await closeBooks(await ledger.stop(), east, running()))).toEqual([]);
+  await untilFollowed(ledger, west);
+  expect(await Promise.all(west.map(isWritable))).toEqual([false, false, false]);
+  expect(faultsIn(await closeBooks(await ledger.stop(), east, west))).toEqual([]);
 });
 
 it('is promoted after the loss of its source only with --source-gone', async () => {
-  const [leader, rows] = [await leaderOf(running()), await numbersOn(east)];
+  const [leader, rows] = [await leaderOf(west), await numbersOn(east)];
   await east.pullPlug();
   expect((await cutover(leader, 4, '--yes')).reasons?.[0]?.remedy).toContain('--source-gone');
   expect((await cutover(leader, 2, '--source-gone')).givenUp?.seenAt).toBeTypeOf('number');
