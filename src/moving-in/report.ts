@@ -141,7 +141,7 @@ const handedOverLines = (
   { action }: CutoverReport,
   { pauseMs, followsBack, reopening }: NonNullable<CutoverReport['logical']>,
 ): readonly string[] => {
-  const pause = `Writes stopped for ${(pauseMs / 1_000).toFixed(1)} s.`;
+  const pause = `Writes stopped for at most ${(pauseMs / 1_000).toFixed(1)} s.`;
   if (action === 'demote') return [`The source is writable again, and this cluster follows it. ${pause}`];
   return [
     `The cluster is writable, and the source is closed. ${pause} Point the clients at the cluster.`,

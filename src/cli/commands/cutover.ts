@@ -47,13 +47,13 @@ export const command: Command = {
     '--check [--accept NAME]…',
     '[--wait DURATION] [--accept NAME]… [--skip-check] [--yes]',
     '--source-gone [--yes]',
-    '--demote [--accept NAME]… [--yes]',
+    '--demote [--yes]',
     '--detach [--yes]',
   ],
   about:
     'For a cluster that has the option source; its primary does it. It checks that the source is read-only\n' +
     'and that all its transactions have arrived. With --yes it then makes this cluster writable, and prints\n' +
-    "how to replicate back. With PostgreSQL's logical replication it closes the source itself, and starts the\nway back; --demote then gives the writes back.\n\n" +
+    "how to replicate back. With PostgreSQL's logical replication it closes the source itself, and starts the\nway back; --demote then gives the writes back, with the same options.\n\n" +
     'Exits 0 when it is done, 1 if --check finds differences, 4 if it is refused. Without --yes it exits 2\n' +
     'if it could start.',
   options: [
@@ -79,19 +79,23 @@ export const command: Command = {
     const has = (name: string): boolean => optionFlag(ctx.options, name);
     const waitMs = optionMs(ctx.options, 'wait', '90s or 10m');
     const accepts = optionList(ctx.options, 'accept');
+    const method = await methodOf(ctx);
+    // Going back by logical replication is a cutover like the first.
     const forms = [
       has('check'),
-      has('demote'),
+      has('demote') && method !== 'logical',
       has('detach'),
       has('source-gone'),
-      waitMs !== undefined || has('skip-check') || (accepts.length > 0 && !has('check') && !has('demote')),
+      waitMs !== undefined ||
+        has('skip-check') ||
+        (accepts.length > 0 && !has('check')) ||
+        (has('demote') && method === 'logical'),
     ];
     if (forms.filter(Boolean).length > 1 || (has('check') && has('yes')))
       throw new UsageError(
-        'cutover: --check takes only --accept; --demote takes that and --yes; --detach and --source-gone take only --yes',
+        'cutover: --check takes only --accept; --demote, --detach and --source-gone take only --yes',
         'cutover',
       );
-    const method = await methodOf(ctx);
     if (has('detach') && method !== 'logical')
       throw new UsageError("cutover: --detach is for PostgreSQL's logical replication", 'cutover');
     const { runCutover } = await jobs[method]();

@@ -196,7 +196,7 @@ export const handOverWrites = async (handOver: HandOver, stamps: string, waitMs:
     const limited = { ...handOver, move: { ...move, signal } };
     await atOnce(servers.from, beginClosure(closure));
     // A cluster's routers now hold new connections, and its poolers leave.
-    if (hasRouters) await sleep(routerNoticeMs + limits.grace, undefined, { signal });
+    await sleep(hasRouters ? routerNoticeMs + limits.grace : 0, undefined, { signal });
     await atOnce(servers.from, closeStatements(closure, direction.from));
     await endSessions(limited, servers.from);
     const [prepared] = await preparedIn(handOver);

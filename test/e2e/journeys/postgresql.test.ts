@@ -25,6 +25,7 @@ import {
   windowIn,
 } from '../../support/journey/database.ts';
 import { systemctlSparesThePrimary, verifiesEveryRouter } from '../../support/journey/habits.ts';
+import { bringsTableBack } from '../../support/journey/postgresql-table.ts';
 import { operate } from '../../support/journey/steps.ts';
 import {
   asReplicator,
@@ -140,6 +141,11 @@ step('a table is read from before a mistake', async () => {
   const read = `runuser -u postgres -- psql -XAt -h /srv/back -d crm -c '${leads}'`;
   expect(await one.run(['sh', '-ec', `${start} >&2; ${read}; ${stop} >&2`], { cwd: '/' })).toBe('20000\n');
   await sql(primary, 'ALTER TABLE mislaid RENAME TO leads', 'crm');
+});
+
+step('a table is brought back into the live cluster', async () => {
+  const [primary, one] = await roles();
+  await bringsTableBack(primary, one, 'crm');
 });
 
 step("the user's password is rotated, and the application gets the new one", async () => {

@@ -56,6 +56,7 @@ export const defaultScenarios: ReadonlyMap<string, readonly Need[]> = new Map([
   ['integration/mysql/released', ['build']],
   ['integration/mysql/standby', ['build']],
   ['integration/postgresql/migrations', []],
+  ['integration/postgresql/moving-in', []],
   ['integration/up/procfile', ['build']],
   ['integration/write-order', []],
 ]);
