@@ -1,8 +1,8 @@
 /** What logical replication leaves out: the values of sequences, materialized views, and the planner's statistics. */
 import type { PostgresSession } from '../../host/sql/postgres-session.ts';
 import { messageOf } from '../../lib/message.ts';
+import { literal } from '../../lib/postgresql-quote.ts';
 import { OperatorError } from '../../model/errors.ts';
-import { literal } from '../../services/postgresql/quote.ts';
 import { isAccepted } from '../accept.ts';
 import { relations } from './catalog.ts';
 import { batches, column, type Move, type Pair } from './side.ts';

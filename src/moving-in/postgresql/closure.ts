@@ -5,8 +5,8 @@
 import * as z from 'zod';
 import type { PostgresSession } from '../../host/sql/postgres-session.ts';
 import { parseJson } from '../../lib/json.ts';
+import { identifier, literal } from '../../lib/postgresql-quote.ts';
 import { OperatorError } from '../../model/errors.ts';
-import { identifier, literal } from '../../services/postgresql/quote.ts';
 import { closedRole } from '../../services/postgresql/source/names.ts';
 import { column, type Side } from './side.ts';
 

@@ -1,8 +1,8 @@
 /** Compares the two sides while one takes writes. */
 import type { PostgresSession } from '../../host/sql/postgres-session.ts';
 import { messageOf } from '../../lib/message.ts';
+import { literal } from '../../lib/postgresql-quote.ts';
 import { OperatorError } from '../../model/errors.ts';
-import { literal } from '../../services/postgresql/quote.ts';
 import type { Difference } from '../report.ts';
 import { readSchema } from './catalog.ts';
 import { differencesOf } from './differences.ts';

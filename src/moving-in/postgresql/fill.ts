@@ -2,10 +2,10 @@
 import { runChild } from '../../host/processes/child.ts';
 import { complaint, succeeded } from '../../host/processes/failed.ts';
 import type { PostgresSession } from '../../host/sql/postgres-session.ts';
+import { identifier, literal } from '../../lib/postgresql-quote.ts';
 import { OperatorError } from '../../model/errors.ts';
 import { superuserSession } from '../../model/postgresql-session.ts';
 import { describeText } from '../../model/secret.ts';
-import { identifier, literal } from '../../services/postgresql/quote.ts';
 import { isBlank } from './catalog.ts';
 import { atOnce, type Closure, databasesOf, noteClosure, readAccess, shutOut } from './closure.ts';
 import { conninfoTo, createSlot, publish, readSubscription, subscribe } from './link.ts';

@@ -1,9 +1,9 @@
 /** Names what would not arrive by logical replication, or would hurt the source. It changes nothing. */
 import type { PostgresSession } from '../../host/sql/postgres-session.ts';
 import { messageOf } from '../../lib/message.ts';
+import { identifier, literal } from '../../lib/postgresql-quote.ts';
 import { ProviderError } from '../../model/errors.ts';
 import type { Objection } from '../../model/switchover.ts';
-import { identifier, literal } from '../../services/postgresql/quote.ts';
 import { movePrefix } from '../../services/postgresql/source/names.ts';
 import { isAccepted, settingsToAdd } from '../accept.ts';
 import type { Difference } from '../report.ts';
@@ -22,7 +22,7 @@ const refusalOf = (session: PostgresSession, statement: string): Promise<string 
   );
 
 const obstacles = `
-  SELECT name, 'it has no key, so replicating it would make UPDATE and DELETE fail', format('add a primary key, or run ALTER TABLE %s REPLICA IDENTITY FULL', name)
+  SELECT name, 'it has no key or only a deferrable one, so replicating it would make UPDATE and DELETE fail', format('add a primary key, or run ALTER TABLE %s REPLICA IDENTITY FULL', name)
     FROM c WHERE relkind = 'r' AND relpersistence = 'p' AND relreplident <> 'f' AND NOT ${hasKey}
   UNION ALL SELECT name, 'it is unlogged, so its rows would not arrive', format('ALTER TABLE %s SET LOGGED', name) FROM c WHERE relkind = 'r' AND relpersistence = 'u'
   UNION ALL SELECT name, format('row security hides rows from %I', current_user), format('ALTER ROLE %I BYPASSRLS', current_user)

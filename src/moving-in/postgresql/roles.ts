@@ -2,10 +2,10 @@
 import { randomBytes } from 'node:crypto';
 import type { PostgresSession } from '../../host/sql/postgres-session.ts';
 import { messageOf } from '../../lib/message.ts';
+import { identifier } from '../../lib/postgresql-quote.ts';
 import { ProviderError } from '../../model/errors.ts';
 import { Secret, scramVerifiers, type Text } from '../../model/secret.ts';
 import { passwordStatements } from '../../services/postgresql/declared/passwords.ts';
-import { identifier } from '../../services/postgresql/quote.ts';
 import { closedRole } from '../../services/postgresql/source/names.ts';
 import type { Difference } from '../report.ts';
 import type { Entry } from './catalog.ts';

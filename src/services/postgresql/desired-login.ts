@@ -1,4 +1,6 @@
 /** Makes the application's user and database, keeps the password as the secret has it, and waits for a real login. Pure. */
+
+import { identifier, literal } from '../../lib/postgresql-quote.ts';
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
 import { type Secret, scramVerifiers, secretTag, type Text, withDoubts } from '../../model/secret.ts';
@@ -11,7 +13,6 @@ import { loginNote } from './notes.ts';
 import type { DataMarker, LoginAnswer } from './observed.ts';
 import { type Input, secretKeyOf, superuser } from './options.ts';
 import { type Binaries, placesOf } from './places.ts';
-import { identifier, literal } from './quote.ts';
 
 /** ms before a password is set again that the server still refuses. */
 const againMs = 10_000;

@@ -1,12 +1,12 @@
 /** Reads which extensions and libraries a member's data needs, which its host has, and its effective settings. */
 import type { ServicePorts } from '../../../engine/profile/ports.ts';
 import { messageOf } from '../../../lib/message.ts';
+import { literal } from '../../../lib/postgresql-quote.ts';
 import { Refreshed } from '../../../lib/refreshed.ts';
 import type { Equipment } from '../../common/replication/equipment.ts';
 import { librariesIn } from '../libraries.ts';
 import type { Input } from '../options.ts';
 import { socketOf } from '../places.ts';
-import { literal } from '../quote.ts';
 import { syncSettings } from '../slots/state.ts';
 import { memberPlacesOf } from './places.ts';
 import { limitSettings } from './program.ts';

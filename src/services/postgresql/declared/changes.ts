@@ -1,5 +1,6 @@
 /** Compares the declared databases and users with a server's. Nothing is ever dropped. Pure. */
 import type { BaseFacts } from '../../../engine/profile/profile.ts';
+import { identifier, literal } from '../../../lib/postgresql-quote.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Secret, SecretBundle } from '../../../model/secret.ts';
 import { passwordTag } from '../../../tls/keys.ts';
@@ -8,7 +9,6 @@ import { type Difference, refused } from '../../common/declared/difference.ts';
 import { type Database, databasesOf } from '../../common/declared/options.ts';
 import { loginOf } from '../login.ts';
 import type { Input } from '../options.ts';
-import { identifier, literal } from '../quote.ts';
 import { accepts, type Catalog, createdMark, named, ownerRoleOf } from './catalog.ts';
 import { loginObjection } from './limits.ts';
 import { type User, usersOf } from './options.ts';

@@ -2,7 +2,7 @@
  * The queries that compare a database's privileges with the declared ones. The server compares, because it may have a great many
  * tables. What a user owns, and what others than the owner have granted, is left alone. Pure.
  */
-import { literal } from '../quote.ts';
+import { literal } from '../../../lib/postgresql-quote.ts';
 import { isOwning, tablePrivileges, type User } from './options.ts';
 
 /** For each user. The rest follows in the next pass. */

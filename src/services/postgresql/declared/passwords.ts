@@ -2,6 +2,8 @@
  * A user's password. The server gets only its verifier. Testing a verifier takes milliseconds, so a table that only the superuser
  * reads says which password each belongs to. Pure.
  */
+
+import { identifier, literal } from '../../../lib/postgresql-quote.ts';
 import {
   type Secret,
   type SecretBundle,
@@ -10,7 +12,6 @@ import {
   type Text,
 } from '../../../model/secret.ts';
 import { passwordTag } from '../../../tls/keys.ts';
-import { identifier, literal } from '../quote.ts';
 import type { User } from './options.ts';
 
 /** In the database postgres. */

@@ -1,5 +1,5 @@
 /** The SQL that gives a user's role its limits and memberships. Pure. */
-import { identifier, literal } from '../quote.ts';
+import { identifier, literal } from '../../../lib/postgresql-quote.ts';
 import type { Catalog, FoundDatabase, Role } from './catalog.ts';
 import { isOwning, serverRoles, type User } from './options.ts';
 

@@ -4,6 +4,7 @@ import { sourceFields } from '../../common/source-option.ts';
 
 export const sourceSchema = z.strictObject({
   ...sourceFields(5432),
+  backups: z.unknown().optional().describe('refused: PostgreSQL copies from the source itself'),
   replication: z
     .enum(['logical', 'physical'])
     .default('logical')

@@ -14,9 +14,9 @@ export const physicalProblems = (input: Input): readonly string[] => {
   const { source } = input.options;
   return [
     source?.accept && 'source.accept: a physical standby cannot differ from its source: leave it out',
-    source?.backups &&
+    source?.backups !== undefined &&
       'source.backups: a physical standby is copied from a replica of its source: leave it out',
-  ].filter((problem): problem is string => isPhysical(input) && problem !== undefined);
+  ].filter((problem): problem is string => isPhysical(input) && typeof problem === 'string');
 };
 
 /** Its slot and its name as a receiver. No voter has such a name, so it acknowledges nothing. */

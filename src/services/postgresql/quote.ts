@@ -1,2 +1,0 @@
-/** Quotes for PostgreSQL's SQL. Pure. */
-export { identifier, literal } from '../../lib/postgresql-quote.ts';
