@@ -81,7 +81,7 @@ export const refresh = async (
         throw new OperatorError(
           'refused',
           `${name} cannot be refreshed: ${messageOf(error)}`,
-          'correct its definition on both sides, or name it in source.accept',
+          'qualify the names in it on both sides, as PostgreSQL 17 refreshes without a search_path; or name it in source.accept',
         );
       });
   }

@@ -83,7 +83,7 @@ export const survey = (move: Move, own: PostgresSession): Promise<Survey> =>
   });
 
 export const copyingText = ({ tables, copying }: LinkState): string =>
-  `it has copied ${tables - copying.length} of ${tables} tables; ${copying.slice(0, 3).join(', ')} are next`;
+  `it has copied ${tables - copying.length} of ${tables} tables; next: ${copying.slice(0, 3).join(', ')}`;
 
 /** When the publisher was at each position that is not confirmed yet. */
 export type Positions = { readonly at: number; readonly flushed: bigint }[];

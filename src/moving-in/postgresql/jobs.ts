@@ -6,6 +6,7 @@ import type { Objection } from '../../model/switchover.ts';
 import { isAccepted, sortDifferences } from '../accept.ts';
 import { comparisonObjections } from '../comparison.ts';
 import type { Comparison, CutoverReport, Difference } from '../report.ts';
+import { materializedViews, refresh } from './carry.ts';
 import { databasesOf, readClosure } from './closure.ts';
 import { compareRows } from './compare.ts';
 import { detach, openAlone } from './detach.ts';
@@ -63,6 +64,10 @@ export const check = async (
     };
   await own.ask('SELECT pg_advisory_unlock_all()');
   for (const database of found.direction.databases) {
+    // A view that cannot be refreshed would otherwise stop only the cutover itself.
+    await withPair(move, found.direction, database, async ({ from, to }) =>
+      refresh(move, to, database, await materializedViews(from)),
+    );
     const { tables, differences } = await withPair(move, found.direction, database, (pair) =>
       compareRows(move, found.direction, pair),
     );

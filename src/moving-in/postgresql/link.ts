@@ -120,6 +120,8 @@ export interface Subscription {
   readonly tables: readonly string[];
   /** Those whose first copy is not over. */
   readonly copying: readonly string[];
+  /** Those whose copy has begun, and has no worker. */
+  readonly failing: readonly string[];
 }
 
 export const readSubscription = async (
@@ -130,7 +132,8 @@ export const readSubscription = async (
   const tables = 'SELECT srrelid::regclass::text FROM pg_subscription_rel WHERE srsubid = subid';
   const [found] =
     await session.ask<Subscription>(`SELECT subenabled AS "isEnabled", bool_or(pid IS NOT NULL AND relid IS NULL) AS "isRunning",
-    obj_description(subid, 'pg_subscription') AS tag, ARRAY(${tables}) AS tables, ARRAY(${tables} AND srsubstate NOT IN ('r', 's')) AS copying
+    obj_description(subid, 'pg_subscription') AS tag, ARRAY(${tables}) AS tables, ARRAY(${tables} AND srsubstate NOT IN ('r', 's')) AS copying,
+    ARRAY(${tables} AND srsubstate = 'd' AND NOT EXISTS (SELECT FROM pg_stat_subscription w WHERE w.relid = srrelid)) AS failing
     FROM pg_subscription JOIN pg_stat_subscription USING (subname) WHERE subname = '${linkName(move, database)}' GROUP BY subid, subenabled`);
   return found;
 };

@@ -106,6 +106,7 @@ export const openMove = async ({ paths, env, signal }: BackupOptions): Promise<O
         movePrefix +
         sha256(String(await session.value('SELECT system_identifier FROM pg_control_system()'))).slice(0, 8),
       bin: String(await session.value("SELECT setting FROM pg_config WHERE name = 'BINDIR'")),
+      service,
       own,
       wayBackPassword,
       logins: loginsOf(input, secret),

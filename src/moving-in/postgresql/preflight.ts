@@ -48,7 +48,7 @@ export const unmovable = async (session: PostgresSession): Promise<readonly Obst
   const keyless = `SELECT name FROM ${relations} WHERE relkind = 'r' AND relreplident = 'f'
     AND NOT EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisprimary AND indimmediate)`;
   for (const name of await column(session, keyless)) {
-    const refusal = await refusalOf(session, `SELECT DISTINCT (NULL::${name}).*`);
+    const refusal = await refusalOf(session, `SELECT DISTINCT 1, (NULL::${name}).*`);
     if (refusal !== undefined)
       found.push({
         name,
@@ -195,6 +195,36 @@ const brokenChecks = `SELECT format('%s.%s has rows that break its NOT VALID con
   WHERE CASE WHEN contype = 'c' AND NOT convalidated AND relkind = 'r' AND pg_has_role(relowner, 'USAGE') AND NOT row_security_active(c.oid)
     THEN query_to_xml(format('SELECT 1 FROM ONLY %s WHERE NOT (%s) LIMIT 1', name, pg_get_expr(conbin, conrelid)), false, true, '')::text <> '' END`;
 
+/** A subscriber computes indexes, checks and generated columns with an empty search_path, as this session does. */
+const expressionObjections = async (
+  session: PostgresSession,
+  database: string,
+): Promise<readonly Objection[]> => {
+  const uses = await session.ask<{
+    name: string;
+    expression: string;
+    routine: string;
+  }>(`SELECT DISTINCT name, pg_get_expr(tree, c.oid) AS expression, p.oid::regprocedure AS routine
+    FROM (SELECT indexrelid, indrelid, indexprs FROM pg_index WHERE indpred IS NULL UNION ALL SELECT indexrelid, indrelid, indpred FROM pg_index
+      UNION ALL SELECT oid, conrelid, conbin FROM pg_constraint
+      UNION ALL SELECT unnest(ARRAY[d.oid, adrelid]), adrelid, adbin FROM pg_attrdef d JOIN pg_attribute ON (attrelid, attnum) = (adrelid, adnum) AND attgenerated <> ''
+    ) AS used (objid, relid, tree) JOIN pg_depend USING (objid) JOIN pg_proc p ON refclassid = 'pg_proc'::regclass AND p.oid = refobjid
+    JOIN ${relations} ON c.oid = relid WHERE tree IS NOT NULL AND relkind = 'r' AND pg_has_role(relowner, 'USAGE') AND NOT row_security_active(c.oid)`);
+  const found: Objection[] = [];
+  for (const { name, expression, routine } of uses) {
+    const refusal = await refusalOf(
+      session,
+      `SELECT count(computed::text) FROM (SELECT ROW(${expression}) AS computed FROM ONLY ${name} LIMIT 100) AS sample`,
+    );
+    if (refusal !== undefined)
+      found.push({
+        because: `${database}.${name} uses ${routine}, which fails without a search_path (${refusal})`,
+        remedy: `on the source: ALTER FUNCTION ${routine} SET search_path = public`,
+      });
+  }
+  return found;
+};
+
 const databaseObjections = async (
   move: Move,
   own: PostgresSession,
@@ -208,7 +238,9 @@ const databaseObjections = async (
         FROM ${relations} WHERE relkind IN ('r', 'p', 'S') AND NOT pg_has_role(relowner, 'USAGE')
       UNION SELECT format('%I may not create a publication in %s', current_user, current_database()),
         format('on the source: GRANT CREATE ON DATABASE %s TO %I', ${literal(identifier(name))}, current_user) WHERE NOT has_database_privilege(current_database(), 'CREATE')`)),
-    ...(await source.ask<Objection>(brokenChecks)),
+    ...(await expressionObjections(source, name).then((found) =>
+      found.length > 0 ? found : source.ask<Objection>(brokenChecks),
+    )),
     ...unaccepted(move, await unmovable(source)),
   ]);
 };

@@ -18,6 +18,7 @@ export interface Side {
 export interface Move {
   /** The name of the publications, and the start of those of the slots and subscriptions. */
   readonly id: string;
+  readonly service: string;
   readonly own: Side;
   readonly source: Side;
   /** The source again, as its administrator. */

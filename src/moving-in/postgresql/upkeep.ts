@@ -133,14 +133,16 @@ export const keepLink = async (move: Move, direction: Direction, pair: Pair): Pr
   await carrySequences(pair).catch((error: unknown) => {
     if (differences.length === 0) throw error;
   });
-  const { tables, copying, isRunning } = (await readSubscription(move, to, database)) ?? subscription;
+  const { tables, copying, failing, isRunning } =
+    (await readSubscription(move, to, database)) ?? subscription;
   const log = isBack
     ? `the log of ${direction.to.name} has the error`
-    : 'agent logs on the primary has the error';
+    : `on the primary, agent logs ${move.service} has the error`;
   return {
-    stopped: isRunning
-      ? []
-      : [{ because: `changes to ${database} are not applied`, remedy: `if this stays, ${log}` }],
+    stopped: [
+      ...(isRunning ? [] : [`changes to ${database} are not applied`]),
+      ...failing.map((table) => `the copy of ${database}.${table} has failed, and is tried again`),
+    ].map((because) => ({ because, remedy: `if this stays, ${log}` })),
     differences: [
       ...obstacles.map(
         ({ name, because, remedy }): Difference => ({

@@ -25,6 +25,7 @@ import {
   windowIn,
 } from '../../support/journey/database.ts';
 import { systemctlSparesThePrimary, verifiesEveryRouter } from '../../support/journey/habits.ts';
+import { poolsTheDeclaredUser } from '../../support/journey/pooler.ts';
 import { bringsTableBack } from '../../support/journey/postgresql-table.ts';
 import { operate } from '../../support/journey/steps.ts';
 import {
@@ -105,6 +106,8 @@ step('a declared user writes through the router', async () => {
 });
 
 step('a client verifies the certificate through every router', () => verifiesEveryRouter('psql'));
+
+step('the declared user reaches the primary through a pooler', poolsTheDeclaredUser);
 
 step('systemctl restart postgresql fails on the primary, with the remedy', systemctlSparesThePrimary);
 

@@ -12,6 +12,7 @@ import { moveBetween, type Server, shopPassword, startServer } from '../../suppo
 import { oldSchema, sourceAccounts } from '../../support/postgresql/old-schema.ts';
 
 const patiently = { timeout: 60_000, interval: 300 };
+const oddDatabase = String.raw`dbname='a=\'b c'`;
 const writing = 'SET default_transaction_read_only = off;';
 const closed = 'permission denied for database';
 
@@ -68,6 +69,13 @@ describe.each([13, 17])('from PostgreSQL %i to 17', { timeout: 240_000 }, (versi
       INSERT INTO bad.deferred VALUES (0); ALTER TABLE bad.deferred ADD CONSTRAINT late CHECK (n > 0) NOT VALID;
       CREATE TABLE bad.documents (j json); ALTER TABLE bad.documents REPLICA IDENTITY FULL;
       CREATE TABLE bad.hidden (n int PRIMARY KEY); ALTER TABLE bad.hidden ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY`);
+    await source.sql(
+      `CREATE SCHEMA bad; CREATE DOMAIN word AS text; CREATE TABLE bad.people (name text PRIMARY KEY);
+      CREATE FUNCTION bad.plain(text) RETURNS text IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN $1::word; END';
+      CREATE INDEX ON bad.people (bad.plain(name)); INSERT INTO bad.people VALUES ('x')`,
+      oddDatabase,
+      'shop',
+    );
     const said = (await run(begin)).map(({ because, remedy }) => `${because}: ${remedy}`).join('\n');
     for (const part of [
       'bad.keyless: it has no key',
@@ -82,6 +90,7 @@ describe.each([13, 17])('from PostgreSQL %i to 17', { timeout: 240_000 }, (versi
       'ALTER ROLE mover SET statement_timeout = 0',
     ])
       expect(said).toContain(part);
+    await source.sql(/ALTER FUNCTION .*/.exec(said)?.[0] ?? 'no remedy', oddDatabase);
     expect(await source.sql(traces)).toBe('0');
     expect(await own.sql("SELECT count(*) FROM pg_roles WHERE rolname !~ '^pg_'", 'postgres')).toBe('1');
     await source.sql(
@@ -127,6 +136,26 @@ describe.each([13, 17])('from PostgreSQL %i to 17', { timeout: 240_000 }, (versi
     await own.sql(/run there: (.*)\)/.exec((await problems()).join('\n'))?.[1] ?? '');
     await untilFollowing();
     expect(await own.sql('TABLE later')).toBe('3');
+  });
+
+  it('names a first copy that fails', async () => {
+    const create = 'SET ROLE shop; CREATE TABLE narrow (n int8 PRIMARY KEY);';
+    await source.sql(`${create} INSERT INTO narrow VALUES (100000)`);
+    await own.sql(writing + create.replace('int8', 'int2'));
+    await expect
+      .poll(problems, patiently)
+      .toContain('the copy of shop.public.narrow has failed, and is tried again');
+    await own.sql(`${writing} ALTER TABLE narrow ALTER n TYPE int8`);
+    await untilFollowing();
+  });
+
+  it('tries the materialized views before the cutover does', async () => {
+    const create = 'CREATE MATERIALIZED VIEW ratio AS SELECT 1 / n AS n FROM narrow';
+    await source.sql(`${create}; UPDATE narrow SET n = 0`);
+    await own.sql(`${writing} ${create} WITH NO DATA`);
+    await expect.poll(() => own.sql('TABLE narrow'), patiently).toBe('0');
+    await expect(differences()).rejects.toThrow('shop.public.ratio cannot be refreshed');
+    for (const server of [source, own]) await server.sql(`${writing} DROP MATERIALIZED VIEW ratio`);
   });
 
   it('finds one changed value', async () => {

@@ -83,6 +83,7 @@ export const moveBetween = (source: Server, own: Server): Move => {
   });
   return {
     id: 'hostkeel_move_test',
+    service: 'db',
     own: {
       name: 'the cluster',
       endpoint: { socket: `${own.top}/.s.PGSQL.${own.port}` },
