@@ -26,7 +26,9 @@ export const comparisonObjections = (comparison: Comparison | undefined): readon
         remedy: 'run agent cutover --check; or accept that with --skip-check',
       },
     ];
-  const flags = comparison.differences.map(({ name }) => `--accept '${bareName(name)}'`).join(' ');
+  const flags = [...new Set(comparison.differences.map(({ name }) => `--accept '${bareName(name)}'`))].join(
+    ' ',
+  );
   return flags === ''
     ? []
     : [

@@ -133,7 +133,10 @@ export const replicated = ({ alone: _, ...single }: Postgresql): Postgresql => (
   check: (input, base, ports, ctx, seen) =>
     timed(input.service, async () => {
       const observed = seen ?? (await observeMember(input, base, ports, ctx));
-      const own = observed.login === undefined ? await observe(input, base, ports, ctx) : observed;
+      const own =
+        observed.login === undefined && !isClosed(input, serverOf(observed))
+          ? await observe(input, base, ports, ctx)
+          : observed;
       const warning = verificationWarning(input, base, observed);
       const server = serverOf(observed);
       const isCancelling =

@@ -43,8 +43,7 @@ export const readStatus = async (
         ],
       };
     if (data !== undefined && (data.direction === 'in') === closed) return data;
-    if (!server.isClosed || data?.direction !== 'none')
-      return { at: at.wall, direction: closed ? 'in' : 'none', problems: [] };
+    if (closed && data?.direction !== 'none') return { at: at.wall, direction: 'in', problems: [] };
   }
   if (!closed) return undefined;
   const [[{ host, runs, lag } = {}] = []] = await ports.sql.query(

@@ -16,7 +16,14 @@ export const sourceVerdicts = (status: FollowStatus): readonly CheckVerdict[] =>
     return [
       problems.length > 0
         ? { ...sourceCheck('degraded', 'the way back', because), remedy }
-        : sourceCheck('pass', 'the way back', `${host} follows this cluster, ${lagSeconds ?? '?'} s behind`),
+        : {
+            ...sourceCheck('pass', 'the way back', `it is ${lagSeconds ?? '?'} s behind`),
+            warning: {
+              kind: 'limits',
+              because: `${host} follows this cluster, which keeps WAL for it`,
+              remedy: 'once you need no way back: agent cutover --detach --yes',
+            },
+          },
     ];
   if (problems.length > 0)
     return [
