@@ -8,7 +8,7 @@ it('refuses while PostgreSQL has the option source', async () => {
   const host = testHost();
   onTestFinished(() => host.remove());
   await host.configure(
-    'services: { db: { profile: postgresql, options: { replication: true, durability: async, source: { hosts: [127.0.0.2] } } } }',
+    'services: { db: { profile: postgresql, options: { replication: true, settings: { wal_level: logical }, source: { hosts: [127.0.0.2] } } } }',
   );
   const options = { paths: makePaths(host, {}), env: {}, signal: new AbortController().signal };
   await expect(checkClusterCanRewind(options)).rejects.toMatchObject({
