@@ -1,6 +1,7 @@
 /** The jobs of `agent cutover` for a logical standby: what each requires, and what it reports. */
 import type { PostgresSession } from '../../host/sql/postgres-session.ts';
 import { messageOf } from '../../lib/message.ts';
+import { again, poll } from '../../lib/poll.ts';
 import { OperatorError } from '../../model/errors.ts';
 import type { Objection } from '../../model/switchover.ts';
 import { isAccepted, sortDifferences } from '../accept.ts';
@@ -26,6 +27,19 @@ const unready = (found: Survey): readonly Objection[] => [
     ? [{ because: copyingText(found), remedy: 'wait: agent status --watch' }]
     : []),
 ];
+
+/** After a change of primary, a server starts its workers again only every 5 s. A lost slot confirms nothing. */
+const settledSurvey = (move: Move, own: PostgresSession): Promise<Survey> =>
+  poll({ everyMs: 2_000, withinMs: 20_000, signal: move.signal }, async (isOver) => {
+    const isLast = isOver();
+    const found = await survey(move, own);
+    const canResume =
+      found.confirmed > 0n && found.differences.every((one) => isAccepted(one, move.accepted));
+    const [stopped] = found.stopped;
+    if (stopped === undefined || !canResume || isLast) return found;
+    move.doing(`waiting: ${stopped.because}`);
+    return again;
+  });
 
 /** All that is quick to compare. */
 const currentDifferences = (
@@ -53,7 +67,7 @@ export const check = async (
   move: Move,
   own: PostgresSession,
 ): Promise<Outcome & { readonly rows?: Comparison }> => {
-  const found = await survey(move, own);
+  const found = await settledSurvey(move, own);
   const current = await currentDifferences(move, own, found);
   const rows = { at: new Date().toISOString(), tables: 0, differences: [] as Difference[] };
   if (unready(found).length > 0)
@@ -90,7 +104,7 @@ const catchUpMs = 30_000;
 const attempt = async (handOver: HandOver, own: PostgresSession, request: Request): Promise<Outcome> => {
   const { move, pairs } = handOver;
   const stamps = await stampsOf(pairs);
-  const found = await survey(move, own);
+  const found = await settledSurvey(move, own);
   const { rows = { at: new Date().toISOString(), tables: 0, differences: [] } } = request;
   const comparison = judged(move, rows, await currentDifferences(move, own, found));
   const { writers, objections } = await rehearse(handOver);

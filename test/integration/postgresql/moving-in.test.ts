@@ -158,6 +158,21 @@ describe.each([13, 17])('from PostgreSQL %i to 17', { timeout: 240_000 }, (versi
     for (const server of [source, own]) await server.sql(`${writing} DROP MATERIALIZED VIEW ratio`);
   });
 
+  it('waits for workers that are just starting again', async () => {
+    const retry = (interval: string) =>
+      own.sql(
+        `${writing} ALTER SYSTEM SET wal_retrieve_retry_interval = '${interval}'; SELECT pg_reload_conf()`,
+      );
+    await retry('1h');
+    await own.sql('SELECT pg_terminate_backend(pid, 30000) FROM pg_stat_subscription');
+    const lines: string[] = [];
+    const doing = (line: string) => void lines.push(line);
+    const checking = run(check, { doing });
+    await expect.poll(() => lines[0], patiently).toMatch(/^waiting: changes to .* are not applied/);
+    await retry('200ms');
+    expect((await checking).result).toBe('done');
+  });
+
   it('finds one changed value', async () => {
     await own.sql(`${writing} UPDATE later SET n = 4`);
     expect(await differences()).toEqual(['shop.public.later: its values differ']);

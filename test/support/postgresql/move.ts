@@ -29,10 +29,11 @@ export const startServer = async (version: number) => {
     '--username=postgres',
     '--locale=C.UTF-8',
   );
+  writeFileSync(join(top, 'data/postgresql.conf'), 'wal_retrieve_retry_interval = 200\n', { flag: 'a' });
   const listener = createServer();
   const port = await portOf(listener);
   await new Promise((resolve) => listener.close(resolve));
-  const options = `-F -h 127.0.0.1 -p ${port} -k ${top} --wal_level=logical --wal_retrieve_retry_interval=200 --max_prepared_transactions=2`;
+  const options = `-F -h 127.0.0.1 -p ${port} -k ${top} --wal_level=logical --max_prepared_transactions=2`;
   await asNobody('pg_ctl', 'start', '-t', '240', '-l', join(top, 'log'), '-o', options);
   return {
     top,
