@@ -74,7 +74,9 @@ export const check = async (
     return {
       result: 'refused',
       reasons: unready(found),
-      ...(current.length > 0 && { comparison: judged(move, rows, current) }),
+      ...(current.some((one) => !isAccepted(one, move.accepted)) && {
+        comparison: judged(move, rows, current),
+      }),
     };
   await own.ask('SELECT pg_advisory_unlock_all()');
   for (const database of found.direction.databases) {

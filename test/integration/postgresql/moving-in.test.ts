@@ -173,6 +173,24 @@ describe.each([13, 17])('from PostgreSQL %i to 17', { timeout: 240_000 }, (versi
     expect((await checking).result).toBe('done');
   });
 
+  it('commits no row of the source before a replica has it', async () => {
+    const waitFor = (names: string) =>
+      own.sql(`${writing} ALTER SYSTEM SET synchronous_standby_names = '${names}'; SELECT pg_reload_conf()`);
+    const waitsAfterWrite = async () => {
+      await source.sql('UPDATE later SET n = n');
+      return own.sql(
+        "SELECT wait_event FROM pg_stat_activity JOIN pg_stat_subscription USING (pid) WHERE datname = 'shop'",
+      );
+    };
+    await waitFor('away');
+    try {
+      await expect.poll(waitsAfterWrite, patiently).toContain('SyncRep');
+    } finally {
+      await waitFor('');
+    }
+    expect(await differences()).toEqual([]);
+  });
+
   it('finds one changed value', async () => {
     await own.sql(`${writing} UPDATE later SET n = 4`);
     expect(await differences()).toEqual(['shop.public.later: its values differ']);
@@ -260,6 +278,9 @@ describe.each([13, 17])('from PostgreSQL %i to 17', { timeout: 240_000 }, (versi
       .poll(() => source.sql(`SELECT pg_drop_replication_slot('${name}'); ALTER ROLE mover LOGIN`), patiently)
       .toBe('');
     expect(await problems()).toEqual([expect.stringContaining('the copy has to start again')]);
+    // Without a comparison of the rows, nothing is called equal.
+    await source.sql('CREATE ROLE newcomer');
+    expect((await run(check, { accepted: ['role/newcomer'] })).comparison).toBeUndefined();
     expect((await handTo('own')).result).toBe('refused');
   });
 
