@@ -3,6 +3,13 @@
 import type { ObstaclesSeen } from './backup.ts';
 import { decodeJobStatus } from './job-status.ts';
 
+interface Failure {
+  readonly at: number;
+  readonly because: string;
+  /** In a PostgreSQL cluster: the primary that this server followed, or empty. The failure costs it no turn with another. */
+  readonly source?: string;
+}
+
 export interface BackupJobStatus {
   readonly v: 1;
   /** When this host first checked the target. Like all times here, ms since 1970 on this host's clock. */
@@ -13,10 +20,12 @@ export interface BackupJobStatus {
   readonly newest?: { readonly id: string; readonly at: number };
   /** When the backup that this host is making began. It stays set if the run was killed. */
   readonly making?: number | undefined;
-  /** The last backup that failed here, if there is no newer one. `source`: the primary that it went through; empty on a primary. */
-  readonly failed?: { readonly at: number; readonly because: string; readonly source?: string };
+  /** With `making`: the `source` of the failure, should that run be killed. */
+  readonly through?: string;
+  /** The last backup that failed here, if there is no newer one. */
+  readonly failed?: Failure;
   /** The last check of the target failed. */
-  readonly unseen?: { readonly at: number; readonly because: string };
+  readonly unseen?: Failure;
   /** After a failed backup, this host leaves the next one to other hosts until this time. */
   readonly rests?: number;
   /** Why no backup is taken from this host's server. */

@@ -76,8 +76,11 @@ export const carriedOver = (
   fresh: BackupJobStatus,
   isDue: boolean,
 ): BackupJobStatus => {
-  const failed =
-    noted.making === undefined ? noted.failed : { at: noted.making, because: 'it was interrupted' };
+  const killed = {
+    because: 'it was interrupted',
+    ...(noted.through !== undefined && { source: noted.through }),
+  };
+  const failed = noted.making === undefined ? noted.failed : { at: noted.making, ...killed };
   const { due = fresh.at, instead } = noted.newest?.id === fresh.newest?.id ? noted : fresh;
   return {
     ...fresh,

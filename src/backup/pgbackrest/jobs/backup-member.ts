@@ -83,16 +83,20 @@ const attempt = (
   doing: (line: string) => void,
 ): Promise<BackupReport | 'locked' | undefined> =>
   runJob(open, backupJobOf(open), async ({ now: noted, write: note }) => {
+    // Asked first: after a switchover has cut the look short, the server names no primary, or the next.
+    const followed = (await sourceOf(open))?.host ?? '';
     const { before, status, part, source, kind } = await look(open, request, noted).catch(
       async (error: unknown) => {
+        const unseen = { ...failureOf(open, error), source: followed };
         if (!open.signal.aborted && !endsWith(error, 'refused'))
-          await note({ ...noted, making: undefined, unseen: failureOf(open, error) }).catch(() => undefined);
+          await note({ ...noted, making: undefined, unseen }).catch(() => undefined);
         throw error;
       },
     );
     const { idle, instead } = part;
     if (idle !== undefined || kind === undefined) return void (await note({ ...status, idle }));
-    await note({ ...status, making: Date.now() });
+    const through = source?.host ?? '';
+    await note({ ...status, making: Date.now(), through });
     try {
       const after = await take(open, before, kind, source);
       await note({ ...seen(status, after), instead, gap: status.gap });
@@ -103,7 +107,7 @@ const attempt = (
       return takenReport(open, before, after);
     } catch (error) {
       const isLocked = endsWith(error, 'tempfail');
-      const failed = { ...failureOf(open, error), source: source?.host ?? '' };
+      const failed = { ...failureOf(open, error), source: through };
       const outcome = isLocked ? { idle: 'another backup is running' } : { failed };
       await note({ ...status, ...outcome }).catch(() => undefined);
       if (isLocked && request.wanted === 'due') return 'locked';

@@ -1,0 +1,78 @@
+/** What a member notes of a failed run, and whom the primary then gives the turn. */
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { backUpMember } from '../../../../src/backup/pgbackrest/jobs/backup-member.ts';
+import type { OpenRepository } from '../../../../src/backup/pgbackrest/jobs/open.ts';
+import { carriedOver } from '../../../../src/backup/pgbackrest/members.ts';
+import * as standby from '../../../../src/backup/pgbackrest/standby.ts';
+import * as take from '../../../../src/backup/pgbackrest/take.ts';
+import * as job from '../../../../src/backup/runner/job.ts';
+import { backupsReport, publishBackups } from '../../../../src/cluster/reports/backups.ts';
+import { turnAmong } from '../../../../src/failover/members/backup-turn.ts';
+import { serverReport } from '../../../../src/failover/role/server-report.ts';
+import { type BackupJobStatus, firstNotes } from '../../../../src/model/backup-status.ts';
+
+const [oldPrimary, newPrimary] = ['10.0.0.1', '10.0.0.2'];
+const open = {
+  service: 'db',
+  repository: { target: { kind: 'directory', path: '/srv/backups' }, folder: 'pgbackrest/db/repo1' },
+  paths: { state: '/nonexistent' },
+  signal: new AbortController().signal,
+  members: async () => ({ self: 'a', peers: new Map([['p', { backupBy: 'a' }]]) }),
+} as unknown as OpenRepository;
+
+let source: standby.Source | undefined;
+let notes: BackupJobStatus[];
+
+beforeEach(() => {
+  [source, notes] = [{ host: oldPrimary, port: '5432' }, []];
+  const write = async (next: object) => void notes.push(next as BackupJobStatus);
+  vi.spyOn(job, 'runJob').mockImplementation((_, { first }, work) =>
+    work({ now: first(0), write }, undefined as never),
+  );
+  vi.spyOn(standby, 'sourceOf').mockImplementation(async () => source);
+  vi.spyOn(take, 'isPrimary').mockResolvedValue(false);
+  vi.spyOn(take, 'askServer').mockResolvedValue('');
+  vi.spyOn(take, 'openRepositoryCatalog').mockResolvedValue({ hasStanza: false, backups: [] });
+});
+afterEach(() => void vi.restoreAllMocks());
+
+const failsWith = (words: string) =>
+  expect(backUpMember(open, { wanted: 'due', here: false }, () => undefined)).rejects.toThrow(words);
+
+const turnUnder = (replicatesFrom: string, note = notes.at(-1)) => {
+  const published = { ...serverReport.decode({}), ...backupsReport.decode(publishBackups(note, undefined)) };
+  return turnAmong(new Map([['a', { ...published, streams: true, backsUp: true, replicatesFrom }]]), 0);
+};
+
+it('a replica that loses its primary while it looks what is due has its turn with the next', async () => {
+  vi.spyOn(take, 'dueHere').mockImplementation(async () => {
+    source = undefined;
+    throw new Error('recovery is in progress');
+  });
+  await failsWith('recovery is in progress');
+  expect(turnUnder(newPrimary)).toEqual({ replica: 'a' });
+});
+
+it('a primary that is stopped while it looks what is due has its turn as a replica', async () => {
+  source = undefined;
+  vi.spyOn(take, 'isPrimary').mockResolvedValue(true);
+  vi.spyOn(take, 'dueHere').mockRejectedValue(new Error('the database system is shutting down'));
+  await failsWith('shutting down');
+  expect(turnUnder(newPrimary)).toEqual({ replica: 'a' });
+});
+
+it('a replica that cannot read the repository gives up its turn with that primary', async () => {
+  vi.spyOn(take, 'openRepositoryCatalog').mockRejectedValue(new Error('there is no directory'));
+  await failsWith('there is no directory');
+  expect(turnUnder(oldPrimary)).toEqual({ because: 'a has failed: there is no directory' });
+});
+
+it('a run that was killed counts only with the primary that it went through', async () => {
+  vi.spyOn(take, 'dueHere').mockResolvedValue('full');
+  vi.spyOn(standby, 'needServer').mockRejectedValue(new Error('killed'));
+  await failsWith('killed');
+  // A kill leaves the note with which the backup began.
+  const next = carriedOver(notes[0] as BackupJobStatus, firstNotes(Date.now()), false);
+  expect(turnUnder(oldPrimary, next)).toEqual({ because: 'a has failed: it was interrupted' });
+  expect(turnUnder(newPrimary, next)).toEqual({ replica: 'a' });
+});
