@@ -19,7 +19,7 @@ export const askOn =
       { signal: new AbortController().signal, deadlineMs: 120_000 },
     );
 
-/** MySQL 8.0.33 logs this in a form that 8.4 refuses (docs/mysql/upgrade-check.md). */
+/** MySQL 8.0.33 logs this in a form that 8.4 refuses (docs/internals/backups.md). */
 const stopsApplier = /^CREATE USER IF NOT EXISTS .* IDENTIFIED BY/;
 
 /** Random steps in the database `shop`. Many of them fail, which is part of a history. */

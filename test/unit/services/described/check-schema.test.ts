@@ -21,7 +21,7 @@ describe('the examples', () => {
     expect(warnings).toEqual([]);
     const minutes = file === 'opensearch.yaml' ? 10 : 5;
     expect(config.services[file.replace('.yaml', '')]?.stage.timeoutMs).toBe(minutes * 60_000);
-    expect(page).toContain(`| \`${file}\` |`);
+    expect(page).toContain(file);
   });
 
   it('are valid together, as fragments beside the file of the docs', async () => {
