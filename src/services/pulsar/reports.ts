@@ -4,6 +4,7 @@ import { declareReport } from '../../model/report.ts';
 export const bookieReport = declareReport('A bookie', {
   bookie: field.text('the id in its cookie'),
   holds: field.boolean('one of its volumes has a cookie; absent while they cannot be read'),
+  doubt: field.flag('its copies may be damaged, and do not count'),
 });
 
 export const proxyReport = declareReport("Pulsar's proxy", {

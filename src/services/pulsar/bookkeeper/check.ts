@@ -1,5 +1,4 @@
 /** The bookie's health checks: queries this host's bookie and its ZooKeeper, and evaluates the answers. */
-import { clusterPause, describeClusterPause } from '../../../cluster/pause.ts';
 import type { BaseFacts, Check, ProfileInput } from '../../../engine/profile/profile.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { type CheckVerdict, defineCheck, timed } from '../../common/check-verdict.ts';
@@ -11,6 +10,7 @@ import { checkSettings } from '../java/settings.ts';
 import { readMore } from '../zookeeper/reach.ts';
 import { evaluateZookeeper } from '../zookeeper/verdict-reach.ts';
 import { storeCanaries } from './canary.ts';
+import { evaluateCopies } from './copies/verdict.ts';
 import { isDrained } from './desired-drain.ts';
 import { observe, processOf } from './observe.ts';
 import { askPort, observeBookieData } from './observe-data.ts';
@@ -21,7 +21,6 @@ import { registryOf } from './registry.ts';
 import { ensembleMembers, evaluateZones, neededBookies } from './verdict-zones.ts';
 import {
   evaluateBookies,
-  evaluateCopies,
   evaluateDisk,
   evaluateIdentity,
   evaluateRegistered,
@@ -36,15 +35,15 @@ type Input = ProfileInput<BookkeeperOptions>;
 export const evaluateCluster = (
   { service, options, config }: Input,
   base: BaseFacts,
-  { version, zookeeper }: Observed,
+  observed: Observed,
 ): readonly CheckVerdict[] => {
+  const { version, zookeeper } = observed;
   const registry = zookeeper.nodes === undefined ? undefined : registryOf(zookeeper.nodes);
-  const pause = clusterPause(base.roles, base.at);
   const servers = options.zookeeper === undefined ? ensembleMembers(config, base) : [];
   return [
     ...(options.racks === undefined ? [] : [evaluateZones(zookeeper.nodes, servers, neededBookies(config))]),
     evaluateBookies(registry),
-    evaluateCopies(registry, pause && describeClusterPause(pause)),
+    evaluateCopies({ service, config }, base, observed),
     versionsVerdict(service, base, lastKnown(version)?.value, {
       version: [4, 15],
       otherwise:

@@ -2,20 +2,61 @@
 
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import type { UnitWant, Want } from '../../../model/want.ts';
+import { unitFile } from '../../common/desired-files.ts';
 import { runningUnit } from '../../common/desired-stage.ts';
 import type { UnitPlaces } from '../../common/places.ts';
-import { copyingFile } from './desired-files.ts';
+import { describeWork } from '../../../cluster/reports/ledgers.ts';
+import { workOf } from './copies/pace.ts';
+import { isUnreadable } from './copies/standing.ts';
+import { groupsOn, type LedgerView } from './copies/view.ts';
+import { shellCommand } from './desired-files.ts';
 import type { BookkeeperOptions } from './options.ts';
+import { placesOf } from './places.ts';
 
+/**
+ * `recover` opens every ledger of the cluster, and fails at one that it cannot read. If it is told to skip those, it also skips
+ * copies that it failed to make. So it may then delete the cookie only once no ledger names the bookie.
+ */
+const flagsOf = (view: LedgerView | undefined, id: string): readonly string[] => {
+  if (!view?.groups?.some((group) => isUnreadable(group, view.standingOf))) return ['-deleteCookie'];
+  const isEmpty = view.isComplete && !view.registry.writable.includes(id) && groupsOn(view, id).length === 0;
+  return ['-skipUnrecoverableLedgers', ...(isEmpty ? ['-deleteCookie'] : [])];
+};
+
+/** False if the bookie has only ledgers left that cannot be read. */
+export const canCopyFrom = (view: LedgerView, id: string): boolean => {
+  const groups = groupsOn(view, id);
+  return groups.length === 0 || groups.some((group) => !isUnreadable(group, view.standingOf));
+};
+
+/** A clause with a leading semicolon, or nothing. */
+export const leftToCopy = (view: LedgerView, id: string): string => {
+  const work = workOf(groupsOn(view, id), view.rate);
+  return work.ledgers === 0 ? '' : `; ${describeWork(work)}`;
+};
+
+/** Without `view`, the unit is stopped. */
 export const copyingWants = (
   { options }: ProfileInput<BookkeeperOptions>,
   places: UnitPlaces,
   id: string,
-  running: boolean,
+  view: LedgerView | undefined,
   because: string,
 ): readonly Want[] => {
-  const file = copyingFile(options, places, id);
+  const { home, user } = placesOf(options);
+  const file = unitFile(places, {
+    description: 'Copies of what a BookKeeper server holds, for the others',
+    volumes: [],
+    directory: home,
+    user,
+    command: shellCommand(options, ['-Xmx256m'], 'recover', '-force', ...flagsOf(view, id), id),
+    stopSeconds: 10,
+    ends: true,
+  });
   const rule = { restart: 'held', restartBecause: 'it exits by itself' } as const;
-  const unit: UnitWant = { ...runningUnit(places.unitName, [file], rule, because), running };
+  const unit: UnitWant = {
+    ...runningUnit(places.unitName, [file], rule, because),
+    running: view !== undefined,
+  };
   return [file, unit];
 };

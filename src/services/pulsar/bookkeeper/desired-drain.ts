@@ -8,7 +8,9 @@ import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { DoWant, Want } from '../../../model/want.ts';
 import { waitFor } from '../../common/desired-steps.ts';
-import { copyingWants } from './desired-copying.ts';
+import { drainObstacle } from './copies/spare.ts';
+import { ledgerViewOf } from './copies/view.ts';
+import { copyingWants, leftToCopy } from './desired-copying.ts';
 import { type BookieVolume, bookieOn, fullFrom, type Observed, usedShare } from './observed.ts';
 import type { BookkeeperOptions } from './options.ts';
 import { apiUrl, copyingUnit, type Listens } from './places.ts';
@@ -68,21 +70,27 @@ const readOnly = (service: string, listens: Listens, isReadOnly: boolean, becaus
 /** Applies until the bookie's cookie is gone from ZooKeeper. Deleting it is the last step of the copying. */
 export const drainWants = (
   input: Input,
-  { state, listens, copyingEnded }: Observed,
+  facts: Facts,
+  observed: Observed,
   id: string,
-  registry: Registry,
   because: string,
 ): readonly Want[] => {
-  const others = registry.writable.filter((name) => name !== id);
+  const { state, listens, copyingEnded } = observed;
+  const view = ledgerViewOf(input, facts, observed);
+  const others = (view?.registry.writable ?? []).filter((name) => name !== id);
   const until = `the other bookies have copies of all that ${id} holds`;
-  if (others.length === 0)
+  if (view === undefined || others.length === 0)
     return [waitFor('barrier', until, ['another bookie'], 'no other bookie is writable')];
+  const obstacle = drainObstacle(view, id);
+  // The others may restart meanwhile, which can be what ends this wait.
+  if (obstacle !== undefined)
+    return [{ ...waitFor('barrier', until, ['another bookie'], obstacle), idle: true }];
   const writable = state.kind === 'known' && !state.value.readOnly;
   const last = copyingEnded === undefined ? '' : `; the last attempt failed: ${copyingEnded}`;
   return [
     ...(writable ? [readOnly(input.service, listens, true, because)] : []),
-    ...copyingWants(input, copyingUnit, id, true, because),
-    waitFor('barrier', until, others, `${because}${last}`),
+    ...copyingWants(input, copyingUnit, id, view, because),
+    waitFor('barrier', until, others, `${because}${leftToCopy(view, id)}${last}`),
   ];
 };
 
@@ -98,7 +106,7 @@ export const stayWants = (
   const full = (lastKnown(volumes)?.value ?? []).some((v) => usedShare(v) >= fullFrom(input.options));
   const makesWritable = state.kind === 'known' && state.value.readOnly && !full;
   return [
-    ...copyingWants(input, copyingUnit, id, false, because),
+    ...copyingWants(input, copyingUnit, id, undefined, because),
     ...(makesWritable ? [readOnly(input.service, listens, false, because)] : []),
   ];
 };

@@ -4,7 +4,6 @@ import type { FileWant } from '../../../model/want.ts';
 import { shareOf, unitFile } from '../../common/desired-files.ts';
 import { markerName } from '../../common/marker.ts';
 import { mib, type Settings } from '../../common/options.ts';
-import type { UnitPlaces } from '../../common/places.ts';
 import {
   clientProperties,
   commandOf,
@@ -75,17 +74,23 @@ const properties = ({ layout }: BookkeeperOptions, { home }: Places): readonly s
     : [`-Dbookkeeper.log.dir=/var/log/${unit.logDirectory}`, '-Dbookkeeper.root.logger=INFO,CONSOLE']),
 ];
 
+/** Runs a bookie with this configuration file. */
+export const serverCommand = (options: BookkeeperOptions, config: string): readonly string[] => {
+  const places = placesOf(options);
+  return commandOf({
+    java: options.java,
+    distribution: places,
+    properties: [...properties(options, places), ...givenIn(options).properties],
+    main: ['org.apache.bookkeeper.server.Main', '--conf', config],
+  });
+};
+
 /** All configuration files of a bookie. A restart applies all of them. */
 export const renderFiles = (input: FilesInput): readonly FileWant[] => {
   const { options, memoryBytes } = input;
   const places = placesOf(options);
   const [main = '', ...others] = volumesOf(options);
-  const command = commandOf({
-    java: options.java,
-    distribution: places,
-    properties: [...properties(options, places), ...givenIn(options).properties],
-    main: ['org.apache.bookkeeper.server.Main', '--conf', places.config],
-  });
+  const command = serverCommand(options, places.config);
   const firewall = firewallOf(options, places.home);
   return [
     ...firewall.files,
@@ -132,7 +137,7 @@ const toolCommand = (
 };
 
 /** A BookieShell command that uses this bookie's configuration. */
-const shellCommand = (
+export const shellCommand = (
   options: BookkeeperOptions,
   memory: readonly string[],
   ...command: readonly string[]
@@ -162,17 +167,3 @@ export const initialiseCommand = (options: BookkeeperOptions): readonly string[]
  */
 export const completeCommand = (options: BookkeeperOptions): readonly string[] =>
   shellCommand(options, shortLived, 'listledgers');
-
-/** The unit that copies all of a bookie's ledgers to the others, and then deletes its cookie from ZooKeeper. */
-export const copyingFile = (options: BookkeeperOptions, places: UnitPlaces, bookieId: string): FileWant => {
-  const { home, user } = placesOf(options);
-  return unitFile(places, {
-    description: 'Copies of what a BookKeeper server holds, for the others',
-    volumes: [],
-    directory: home,
-    user,
-    command: shellCommand(options, ['-Xmx256m'], 'recover', '-force', '-deleteCookie', bookieId),
-    stopSeconds: 10,
-    ends: true,
-  });
-};

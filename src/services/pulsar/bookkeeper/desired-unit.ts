@@ -3,25 +3,23 @@ import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { FileWant, UnitWant } from '../../../model/want.ts';
 import { runningUnit } from '../../common/desired-stage.ts';
-import { holderOf } from './desired-lost.ts';
+import { restartObstacle } from './copies/spare.ts';
+import type { LedgerView } from './copies/view.ts';
+import { holderOf, nameOfBookie } from './holders.ts';
 import type { BookieVolume } from './observed.ts';
 import { unitName } from './places.ts';
-import { isRegistered, type Registry } from './registry.ts';
+import { isRegistered } from './registry.ts';
 
 /** The bookies' service name, the role record (who has each bookie's data), and the member list. */
 export interface Seen extends Pick<Facts, 'roles' | 'members'> {
   readonly service: string;
+  /** Undefined when ZooKeeper is not serving. */
+  readonly view: LedgerView | undefined;
 }
 
 type Rule = Pick<UnitWant, 'restart' | 'restartBecause'>;
 
 const held = (restartBecause: string): Rule => ({ restart: 'held', restartBecause });
-
-/** A bookie's name in messages. It includes the host, which operators know better. */
-const nameOf = (seen: Seen, bookie: string): string => {
-  const host = holderOf(seen.service, seen, bookie);
-  return host === undefined ? bookie : `${host} (${bookie})`;
-};
 
 /** A bookie whose data belongs to no known instance will never come back. */
 const mayReturn = (seen: Seen, bookie: string): boolean => {
@@ -29,29 +27,28 @@ const mayReturn = (seen: Seen, bookie: string): boolean => {
   return lastKnown(seen.members)?.value.members.some(({ id }) => id === host) === true;
 };
 
-/** Decides whether the bookie may restart. `registry` is undefined when ZooKeeper is not serving. */
-const ruleOf = (
-  seen: Seen,
-  id: string,
-  volumes: readonly BookieVolume[],
-  registry: Registry | undefined,
-): Rule => {
-  if (registry === undefined) return held('the bookie cannot start without ZooKeeper');
+/** Decides whether the bookie may restart. */
+const ruleOf = (seen: Seen, id: string, volumes: readonly BookieVolume[]): Rule => {
+  const { view } = seen;
+  if (view === undefined) return held('the bookie cannot start without ZooKeeper');
   if (volumes.every(({ cookie }) => cookie === undefined))
     return { restart: 'free', restartBecause: 'it never held any data' };
-  if (registry.underReplicated) return held('ledgers are under-replicated, and are being copied');
-  // A missing bookie's ledgers are listed as under-replicated only after five minutes.
+  const { registry, doubted } = view;
+  const names = (bookies: readonly string[]): string =>
+    bookies.map((name) => nameOfBookie(seen.service, seen, name)).join(', ');
   const away = registry.known.filter(
     (name) => name !== id && !isRegistered(name, registry) && mayReturn(seen, name),
   );
-  if (away.length > 0)
-    return held(
-      `${away.map((name) => nameOf(seen, name)).join(', ')} is not registered: a ledger may have its last copy here`,
-    );
+  const inDoubt = doubted.filter((name) => name !== id);
+  const causes = [
+    ...(away.length === 0 ? [] : [`${names(away)} is not registered`]),
+    ...(inDoubt.length === 0 ? [] : [`the copies on ${names(inDoubt)} are in doubt`]),
+  ];
+  const obstacle = restartObstacle(view, id, causes.length > 0);
+  if (obstacle !== undefined) return held([...causes, obstacle].join(': '));
   // Restarting a read-only bookie costs no writes, and may be just what makes it writable again.
   const readOnly = registry.readOnly.includes(id) ? [] : registry.readOnly;
-  if (readOnly.length > 0)
-    return held(`${readOnly.map((name) => nameOf(seen, name)).join(', ')} takes no writes`);
+  if (readOnly.length > 0) return held(`${names(readOnly)} takes no writes`);
   return {
     restart: 'governed',
     restartBecause: 'bookies hold ledger copies, so they restart one host at a time',
@@ -62,6 +59,5 @@ export const unitWant = (
   seen: Seen,
   id: string,
   volumes: readonly BookieVolume[],
-  registry: Registry | undefined,
   files: readonly FileWant[],
-): UnitWant => runningUnit(unitName, files, ruleOf(seen, id, volumes, registry), 'the bookie');
+): UnitWant => runningUnit(unitName, files, ruleOf(seen, id, volumes), 'the bookie');

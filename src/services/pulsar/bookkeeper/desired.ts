@@ -21,16 +21,19 @@ import { baseOf } from '../java/desired-defaults.ts';
 import { stageOf } from '../java/desired-stage.ts';
 import { bookieReport } from '../reports.ts';
 import { incomplete, sampleServers, serversOf } from '../zookeeper/servers.ts';
+import { ledgerViewOf } from './copies/view.ts';
 import { cookieRefusal, cookieRepairs } from './desired-cookie.ts';
 import { drainedBecause, drainWants, stayWants } from './desired-drain.ts';
 import { completeCommand, initialiseCommand, renderFiles } from './desired-files.ts';
 import { firewallPackage } from './desired-firewall.ts';
-import { holderWants, isHolding, lostStages } from './desired-lost.ts';
+import { lostStages } from './desired-lost.ts';
 import { mountRefusal, mountStages } from './desired-mounts.ts';
 import { rackStages } from './desired-rack.ts';
 import { recoveryStages } from './desired-recovery.ts';
 import { baseSettings } from './desired-settings.ts';
 import { unitWant } from './desired-unit.ts';
+import { holderWants, isHolding } from './holders.ts';
+import { keptStages } from './kept/desired.ts';
 import { type BookieVolume, bookieIdOf, bookieOn, type Observed } from './observed.ts';
 import { type BookkeeperOptions, reservedBecause } from './options.ts';
 import { placesOf, unitName, volumesOf } from './places.ts';
@@ -145,7 +148,12 @@ const withIdentity = (input: Input, facts: Facts, observed: Observed, at: Known)
   if (unfinished !== undefined) return [unfinished];
   const { servers } = found;
   const id = bookieIdOf(marker);
-  const seen = { service, roles: facts.roles, members: facts.members };
+  const seen = {
+    service,
+    roles: facts.roles,
+    members: facts.members,
+    view: ledgerViewOf(input, facts, observed),
+  };
   const { memoryBytes } = facts.host;
   const { user, libraries } = placesOf(options);
   const statsProvider = observed.statsProviders[libraries] ?? null;
@@ -163,7 +171,7 @@ const withIdentity = (input: Input, facts: Facts, observed: Observed, at: Known)
   if (nodes === undefined) {
     const because = 'without ZooKeeper a bookie cannot start, and a running bookie takes no new ledgers';
     const wait = waitFor('barrier', 'a ZooKeeper server serves', problems, because);
-    return [...files, ...(runs ? [unitWant(seen, id, volumes, undefined, files)] : []), wait];
+    return [...files, ...(runs ? [unitWant(seen, id, volumes, files)] : []), wait];
   }
   const registry = registryOf(nodes, id);
   if (registry.metadata !== 'there')
@@ -173,13 +181,13 @@ const withIdentity = (input: Input, facts: Facts, observed: Observed, at: Known)
   const leaving = leavingBecause(facts, self);
   const drained = drainedBecause(facts, leaving, volumes, registry);
   if (drained !== undefined)
-    return [...files, { ...unitWant(seen, id, volumes, registry, files), running: false, because: drained }];
+    return [...files, { ...unitWant(seen, id, volumes, files), running: false, because: drained }];
   const refusal = runs ? undefined : cookieRefusal(id, volumes, registry);
   if (refusal !== undefined) return [refusal];
   const noted = holderWants(service, facts, self, id);
   if (noted.length > 0) return [...files, ...noted];
   const unmarked = volumes.filter((volume) => volume.marker.kind === 'absent').map(({ path }) => path);
-  const unit = unitWant(seen, id, volumes, registry, files);
+  const unit = unitWant(seen, id, volumes, files);
   return [
     ...writeMarkers({ service, user }, unmarked, marker, 'a further directory of the same bookie'),
     ...files,
@@ -188,7 +196,7 @@ const withIdentity = (input: Input, facts: Facts, observed: Observed, at: Known)
       : { ...unit, restart: 'held', restartBecause: leaving },
     ...(leaving === undefined
       ? [...stayWants(input, facts, observed, id), ...afterStart(observed, id, registry)]
-      : drainWants(input, observed, id, registry, leaving)),
+      : drainWants(input, facts, observed, id, leaving)),
   ];
 };
 
@@ -231,6 +239,7 @@ export const desired = (input: Input, facts: Facts, observed: Observed): readonl
   ...recoveryStages(input, facts, observed),
   ...rackStages(input, facts, observed),
   ...lostStages(input, facts, observed),
+  ...keptStages(input, facts, observed),
   ...mountStages(input.service, facts, observed.volumes),
 ];
 

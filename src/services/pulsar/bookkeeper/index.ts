@@ -4,6 +4,7 @@ import type { Profile } from '../../../engine/profile/profile.ts';
 import { known, lastKnown, unknown } from '../../../model/reading.ts';
 import { crashesOf } from '../../common/verdict-start.ts';
 import { bookieReport } from '../reports.ts';
+import { publishCopies } from './copies/view.ts';
 import { desired, render } from './desired.ts';
 import { isDrained, isOutOfService } from './desired-drain.ts';
 import { observe } from './observe.ts';
@@ -20,10 +21,12 @@ export const bookkeeperProfile: Profile<BookkeeperOptions, Observed> = {
   listens: ({ options }) => [options.port, options.http_port],
   observe,
   desired,
-  publish: (_input, observed, facts) => ({
+  publish: (input, observed, facts) => ({
+    ...publishCopies(input, facts, observed),
     ...bookieReport.write({
       bookie: bookieOn(lastKnown(observed.volumes)?.value ?? []) ?? null,
       holds: lastKnown(observed.volumes)?.value.some(({ cookie }) => cookie !== undefined) ?? null,
+      doubt: observed.doubt !== undefined || undefined,
     }),
     ...serviceReport.write({
       version: lastKnown(observed.version)?.value ?? null,

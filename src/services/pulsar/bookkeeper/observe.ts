@@ -24,6 +24,7 @@ import { reach } from '../zookeeper/reach.ts';
 import { serversIn, serversOf } from '../zookeeper/servers.ts';
 import { storeCanary } from './canary.ts';
 import { cookiePath, parseCookie } from './cookie.ts';
+import { observeCopies } from './copies/observe.ts';
 import { exitCauseOf } from './exit-cause.ts';
 import { type BookieState, type BookieVolume, bookieOn, type Observed } from './observed.ts';
 import type { BookkeeperOptions } from './options.ts';
@@ -156,6 +157,7 @@ export const observe = async (
     ...(canary && { canary }),
     ...(silent ? { silent } : {}),
     zookeeper,
+    ...(await observeCopies({ id, zookeeper, settings, forPlan }, base, ports, ctx)),
     ...(ended === undefined ? {} : { ended }),
     ...(copyingEnded === undefined ? {} : { copyingEnded }),
     ...(recoveringEnded === undefined ? {} : { recoveringEnded }),

@@ -6,6 +6,7 @@ import type { Marker } from '../../common/marker.ts';
 import type { ObservedServer } from '../java/observed.ts';
 import type { Reached } from '../zookeeper/reach.ts';
 import type { Cookie } from './cookie.ts';
+import type { ObservedCopies } from './copies/observe.ts';
 import type { BookkeeperOptions } from './options.ts';
 import type { Listens } from './places.ts';
 import type { StatsProviders } from './stats-provider.ts';
@@ -29,7 +30,9 @@ export interface BookieState {
   readonly readOnly: boolean;
 }
 
-export interface Observed extends ObservedServer<Listens> {
+export interface Observed extends ObservedServer<Listens>, ObservedCopies {
+  /** Why this bookie's copies are in doubt. */
+  readonly doubt?: string;
   /** The installed version. A bookie does not report the version that it runs. */
   readonly version: Reading<string | undefined>;
   /** Of the distribution in use, and of the one that it is to run. Empty in a check. */

@@ -4,6 +4,7 @@ import type { CallContext } from '../../../model/call.ts';
 import { canaryMs } from '../../common/canary.ts';
 import type { Server } from '../zookeeper/servers.ts';
 import { type Walk, walkAt } from '../zookeeper/walk.ts';
+import { below, isLedger, ledgerAt } from './copies/ledgers.ts';
 import { type Share, shareOf } from './ledger.ts';
 import { describeStatus, readRequest, responseIn, statuses, toBookie } from './protocol.ts';
 import { root } from './registry.ts';
@@ -36,17 +37,6 @@ const someOf = <T>(all: readonly T[], count: number, seed: number): readonly T[]
   const stride = Math.ceil(all.length / count);
   return all.filter((_, at) => (at + seed) % stride === 0);
 };
-
-const isLedger = (path: string): boolean => /\/L\d+$/.test(path);
-
-/** The digits of its path are a ledger's number: 00/0012/L0345. */
-const ledgerAt = (path: string): bigint => BigInt(path.slice(root.length).replaceAll(/\D/g, ''));
-
-const below = (parent: string, names: readonly string[]): readonly string[] =>
-  names
-    .filter((name) => /^L?\d+$/.test(name))
-    .toSorted()
-    .map((name) => `${parent}/${name}`);
 
 /** The metadata of some ledgers, by their paths. */
 function* someLedgers({ names, seed, again }: Sampling): Walk<ReadonlyMap<string, string>> {

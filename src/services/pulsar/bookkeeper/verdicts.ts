@@ -137,27 +137,3 @@ export const evaluateBookies = (registry: Registry | undefined): CheckVerdict =>
   ].join('; ');
   return because === '' ? say('pass', found, 'ZooKeeper lists them') : say('degraded', found, because);
 };
-
-/** `pause`: a description of the cluster's pause, if one is in force. */
-export const evaluateCopies = (registry: Registry | undefined, pause?: string): CheckVerdict => {
-  const say = defineCheck(
-    'copies',
-    'quorum',
-    'no ledger lacks a copy, and autorecovery is running',
-    'that the loss of a bookie was noticed yet: that takes five minutes',
-  );
-  if (registry === undefined) return say('unknown', 'not told', 'see the check zookeeper');
-  const { recovers, underReplicated } = registry;
-  const found = underReplicated ? 'some do' : 'none';
-  if (!recovers)
-    return say('degraded', `${found}, and autorecovery is off`, pause ?? 'autorecovery was turned off');
-  if (!registry.hasAuditor)
-    return say(
-      'degraded',
-      'no auditor',
-      'lost copies would be neither detected nor restored: take autoRecoveryDaemonEnabled out of the settings of the bookies; if it is not there, restart one',
-    );
-  return underReplicated
-    ? say('degraded', found, 'autorecovery is restoring the copies; losing another bookie now may lose data')
-    : say('pass', found, 'the auditor has listed none');
-};

@@ -3,6 +3,8 @@
 import { quorumOf } from '../../../cluster/members/digest.ts';
 import type { ClusterEvaluation, Host, OverviewInput, ZoneRisk } from '../input.ts';
 import { arePlaced, crowded } from '../zones.ts';
+import { copiesIn, riskToCopies, unreadableText } from './copies.ts';
+import { outdatedServers } from './server-lists.ts';
 import { inCausalOrder, sharedCauses } from './order.ts';
 import { restartsOf, rollOf } from './restarts.ts';
 import {
@@ -49,18 +51,22 @@ const lostParts = (brokers: readonly PulsarServer[]): string => {
   return lost.length === 0 ? '' : `Clients fail in ${lost.join(' and in ')}. `;
 };
 
-/** The hosts of one profile. */
-interface Tier {
-  readonly profile: string;
-  readonly text: string;
-  /** Undefined: that depends on unreachable hosts. */
-  readonly serves: boolean | undefined;
-  /** It would serve after the loss of one of its hosts. Undefined: that depends on what an agent has yet to report. */
+/** One thing that the loss of a host puts to the test. */
+interface Redundancy {
+  /** It would survive. Undefined: that depends on what an agent has yet to report. */
   readonly survives: boolean | undefined;
   /** Why it would not. */
   readonly brittle: string;
   /** What has yet to be reported. */
   readonly unreported: string;
+}
+
+/** The hosts of one profile. */
+interface Tier extends Redundancy {
+  readonly profile: string;
+  readonly text: string;
+  /** Undefined: that depends on unreachable hosts. */
+  readonly serves: boolean | undefined;
 }
 
 /** Hosts that may run anything, because this agent never got their status. */
@@ -96,12 +102,17 @@ const zookeeperTier = (
   const isDenied = up === 0 && away.some(({ published }) => published.quorum === false);
   const late = isDenied ? 0 : away.filter(({ published }) => published.late).length;
   const unreported = allServers.length - reachable.length + unknownHosts.all + away.filter(hasExited).length;
+  const survives = enough(up, starting + late, quorumOf(size) + 1);
+  const outdated = survives === false ? [] : outdatedServers(allServers).map(({ host }) => host.name);
   return {
     profile: 'zookeeper',
     text: `${up} of ${size} ZooKeeper servers serve${late === 0 ? '' : ` (${late} more slow)`}`,
     serves: (isUsed && up + late >= quorumOf(size)) || enough(up, unreported + late, quorumOf(size)),
-    survives: enough(up, starting + late, quorumOf(size) + 1),
-    brittle: 'ZooKeeper would have no quorum',
+    survives: outdated.length === 0 && survives,
+    brittle:
+      outdated.length === 0
+        ? 'ZooKeeper would have no quorum'
+        : `ZooKeeper has an old list of servers on ${outdated.join(', ')}`,
     unreported: 'whether enough ZooKeeper servers serve',
   };
 };
@@ -179,9 +190,18 @@ const brokerTier = (allServers: readonly PulsarServer[], unknownHosts: UnknownHo
   };
 };
 
+const ledgerRedundancy = (bookies: readonly PulsarServer[]): Redundancy => {
+  const risk = riskToCopies(bookies);
+  return {
+    survives: risk === undefined ? undefined : risk === false,
+    brittle: risk || '',
+    unreported: 'whether every ledger has its copies',
+  };
+};
+
 /** Whether a serving cluster would survive the loss of one host. */
 const lossOf = (
-  tiers: readonly Tier[],
+  tiers: readonly Redundancy[],
   counts: string,
 ): Pick<ClusterEvaluation, 'survives' | 'sentence' | 'problems'> => {
   const brittle = tiers.flatMap((tier) => (tier.survives === false ? [tier.brittle] : []));
@@ -240,6 +260,7 @@ const zoneRisksOf = (input: OverviewInput, hosts: readonly Host[]): readonly Zon
 
 const serviceOf = (
   tiers: readonly Tier[],
+  bookies: readonly PulsarServer[],
   brokers: readonly PulsarServer[],
 ): Pick<ClusterEvaluation, 'serves' | 'survives' | 'sentence' | 'problems'> => {
   const counts = tiers.map(({ text }) => text).join(', ');
@@ -251,7 +272,7 @@ const serviceOf = (
       sentence: `Whether clients are served is unknown to this host: ${counts}.`,
       problems: [],
     };
-  return { serves: true, ...lossOf(tiers, `${lostParts(brokers)}${counts}`) };
+  return { serves: true, ...lossOf([...tiers, ledgerRedundancy(bookies)], `${lostParts(brokers)}${counts}`) };
 };
 
 export const evaluatePulsar = (input: OverviewInput, hosts: readonly Host[]): ClusterEvaluation => {
@@ -272,11 +293,12 @@ export const evaluatePulsar = (input: OverviewInput, hosts: readonly Host[]): Cl
     ...(has('broker') ? [brokerTier(brokers, unknownHosts)] : []),
   ];
   const allServers = [...servers, ...bookies, ...brokers];
-  const [service, restarts] = [serviceOf(tiers, brokers), restartsOf(input, allServers)];
+  const [service, restarts] = [serviceOf(tiers, bookies, brokers), restartsOf(input, allServers)];
+  const copies = copiesIn(bookies);
   const lost = tiers.find(({ serves }) => serves === false)?.profile;
   return {
     ...service,
-    sentence: `${service.sentence}${rollOf(input, allServers)}`,
+    sentence: `${unreadableText(copies)}${service.sentence}${rollOf(input, allServers)}`,
     problems: [...restarts.problems, ...sharedCauses(allServers), ...service.problems],
     remarks: restarts.remarks,
     rows: new Map(),

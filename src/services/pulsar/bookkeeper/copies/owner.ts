@@ -1,0 +1,25 @@
+/** Says what Pulsar keeps in a ledger, by the keys that its LedgerMetadataUtils writes. Pure. */
+import type { Ledger } from '../ledger.ts';
+
+export interface Owner {
+  readonly kind: 'messages' | 'acknowledgements' | 'compacted messages' | 'schema' | 'other';
+  /** `persistent://tenant/namespace/topic`. */
+  readonly topic?: string | undefined;
+  /** Its name below /managed-ledgers. */
+  readonly managedLedger?: string;
+}
+
+/** Names in ZooKeeper are encoded as in a form. */
+const decoded = (name: string): string => new URLSearchParams(`name=${name}`).get('name') ?? name;
+
+export const ownerOf = ({ custom }: Ledger): Owner => {
+  const managedLedger = custom.get('pulsar/managed-ledger');
+  if (managedLedger !== undefined) {
+    const topic = `persistent://${decoded(managedLedger.replace(/\/persistent(?=\/[^/]*$)/, ''))}`;
+    return { kind: custom.has('pulsar/cursor') ? 'acknowledgements' : 'messages', topic, managedLedger };
+  }
+  const [compacted, schema] = [custom.get('pulsar/compactedTopic'), custom.get('pulsar/schemaId')];
+  if (compacted !== undefined) return { kind: 'compacted messages', topic: compacted };
+  if (schema !== undefined) return { kind: 'schema', topic: `persistent://${decoded(schema)}` };
+  return { kind: 'other', topic: custom.get('pulsar/delayedIndexTopic') };
+};

@@ -1,0 +1,43 @@
+/** Decides whether the ledgers can do without one bookie, for a restart or for good. Pure. */
+import { counted } from '../../../../lib/style.ts';
+import { workOf } from './pace.ts';
+import { conditionOf, hasLastCopyOn } from './standing.ts';
+import { groupsOn, isConclusive, type LedgerView } from './view.ts';
+
+/** Whether missing copies can be made only once this read-only bookie takes writes, which its new settings may bring about. */
+const isOnlyTarget = ({ registry, groups = [], standingOf }: LedgerView, id: string): boolean =>
+  registry.readOnly.includes(id) &&
+  groups.some(
+    (group) =>
+      conditionOf(group, standingOf) === 'short' &&
+      !group.named.includes(id) &&
+      registry.writable.every((other) => group.named.includes(other)),
+  );
+
+/** Why the bookie may not restart. `othersLack`: another bookie is not registered, or in doubt. */
+export const restartObstacle = (view: LedgerView, id: string, othersLack: boolean): string | undefined => {
+  const { registry, groups = [], standingOf } = view;
+  if (standingOf(id) !== 'up' || isOnlyTarget(view, id)) return undefined;
+  const { ledgers } = workOf(groups.filter((group) => hasLastCopyOn(group, standingOf, id)));
+  if (ledgers > 0) return `${counted(ledgers, 'ledger has its', 'ledgers have their')} last copy here`;
+  if (othersLack && !isConclusive(view)) return 'a ledger may have its last copy here';
+  // The auditor also finds entries that a running bookie lacks, which no metadata shows.
+  if (registry.underReplicated && groups.every((group) => conditionOf(group, standingOf) === 'whole'))
+    return 'ledgers are under-replicated, and are being copied';
+  const needed = Math.max(0, ...groups.map(({ ensemble }) => ensemble));
+  const isNeeded = othersLack && registry.writable.includes(id) && registry.writable.length === needed;
+  return isNeeded ? 'too few bookies would take writes' : undefined;
+};
+
+/** Why the bookie's ledgers cannot move to the others yet. Until then it takes writes, which topics need. */
+export const drainObstacle = (view: LedgerView, id: string): string | undefined => {
+  const { registry, standingOf, doubted } = view;
+  const inDoubt = doubted.filter((other) => other !== id);
+  if (inDoubt.length > 0) return `the copies on ${inDoubt.join(', ')} are in doubt`;
+  if (registry.readOnly.includes(id)) return undefined;
+  const others = registry.writable.filter((other) => other !== id && standingOf(other) === 'up').length;
+  const needed = Math.max(0, ...groupsOn(view, id).map(({ ensemble }) => ensemble));
+  return others < needed
+    ? `its ledgers need ${needed} bookies, and ${counted(others, 'other takes', 'others take')} writes: add a host`
+    : undefined;
+};
