@@ -39,6 +39,10 @@ export type Services = { readonly [profile: string]: JsonObject };
 
 const stage = { timeoutMs: 300_000, required: true };
 
+/** A test of the default takes the option out again. */
+const plainly = (profile: string): JsonObject =>
+  ['zookeeper', 'bookkeeper', 'broker', 'pulsar-proxy'].includes(profile) ? { tls: 'off' } : {};
+
 /** A pass asks every server, which takes the processor from the one whose start it waits for. */
 const idleMs = 1_000;
 
@@ -67,7 +71,8 @@ export const makeLab = (services: (place: LabPlace) => Services, size: 1 | 3 = 3
     world.members = { ...world.members, members: [...world.members.members, own] };
     const dir = join(top, id);
     const configured = Object.entries(services({ number, address, dir })).map(
-      ([profile, options]) => [profile, { profile, dependsOn: [], options, stage }] as const,
+      ([profile, options]) =>
+        [profile, { profile, dependsOn: [], options: { ...plainly(profile), ...options }, stage }] as const,
     );
     const config = {
       ...defaultConfig,

@@ -3,21 +3,26 @@ import * as z from 'zod';
 import { absolute } from '../../common/options.ts';
 import { certificateFields, source, sourceDescription } from '../../common/tls-option.ts';
 
+const tlsFields = z.strictObject({
+  plain: z
+    .enum(['open', 'closed'])
+    .describe(
+      'whether connections without TLS are accepted: open accepts them; closed refuses them once all members use TLS',
+    ),
+  ...certificateFields,
+  to: z
+    .array(z.enum(['zookeeper', 'bookkeeper']))
+    .default(['zookeeper', 'bookkeeper'])
+    .describe('the services of other clusters to which this service connects with TLS'),
+});
+
 export const tls = z
-  .strictObject({
-    plain: z
-      .enum(['open', 'closed'])
-      .describe(
-        'whether connections without TLS are accepted: open accepts them; closed refuses them once all members use TLS',
-      ),
-    ...certificateFields,
-    to: z
-      .array(z.enum(['zookeeper', 'bookkeeper']))
-      .default(['zookeeper', 'bookkeeper'])
-      .describe('the services of other clusters to which this service connects with TLS'),
-  })
+  .union([z.literal('off'), tlsFields])
+  .transform((option) => (option === 'off' ? undefined : option))
   .optional()
-  .describe('encrypts connections with TLS; the servers switch in an order that keeps clients connected');
+  .describe(
+    'encrypts connections; absent: { plain: open } in a new cluster, unless one of its services has off',
+  );
 
 export const clientTls = z
   .strictObject({

@@ -49,7 +49,7 @@ it('lets brokers have TLS alone, with names from references, and leaves settings
 });
 
 it.each([
-  [{ broker: { tls: {} } }, /tls\.plain.*open.*closed/],
+  [{ broker: { tls: {} } }, /tls: plain.*open.*closed/],
   [{ broker: { tls: true } }, /tls/],
   [{ broker: { tokens: {} } }, /tokens\.anonymous.*allowed.*refused/],
   [{ zookeeper: { tls } }, /bookkeeper.*tls: is missing: zookeeper has it/],
