@@ -23,6 +23,8 @@ export interface GovernorStatus {
   readonly well: boolean;
   /** Units whose restart waits for its turn. */
   readonly wants: readonly string[];
+  /** A restart is pending that goes before all others, though it may not ask for its turn yet. */
+  readonly urgent?: true;
   /** A restart is pending for a maintenance window. */
   readonly scheduled?: true;
   /** The ticket that this agent has given as the coordinator. */
@@ -171,6 +173,8 @@ export interface PeerAnswer {
   readonly isRefused?: true;
   /** Its host does not answer either. */
   readonly unreachable?: true;
+  /** How long that has lasted. Absent at the first miss. */
+  readonly unreachableMs?: number;
 }
 
 /** A peer's status, however old. Undefined if it did not answer. */

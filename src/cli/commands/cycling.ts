@@ -59,7 +59,12 @@ export const byDaemon = async (
   {
     selection,
     reloaded = false,
-  }: { readonly selection?: Selection | undefined; readonly reloaded?: boolean } = {},
+    conclude = printOutcome,
+  }: {
+    readonly selection?: Selection | undefined;
+    readonly reloaded?: boolean;
+    readonly conclude?: typeof printOutcome;
+  } = {},
 ): Promise<Exit | undefined> => {
   // After a reload, one of the daemon's own cycles may do the work first.
   for (let [printed, changed] = ['', reloaded]; ; ) {
@@ -72,7 +77,7 @@ export const byDaemon = async (
     changed ||= cycle.changed === true || stages.some((s) => s.done.length > 0);
     const outcome: Snapshot['outcome'] = { stages, changed };
     const exit = outcomeExit(outcome);
-    if ((await isOver(exit, outcome)) || Date.now() >= until) return printOutcome(ctx, outcome);
+    if ((await isOver(exit, outcome)) || Date.now() >= until) return conclude(ctx, outcome);
     const { sentence } = outcomeReport(outcome);
     if (sentence !== printed) ctx.stderr.write(`${sentence}\n`);
     printed = sentence;

@@ -3,11 +3,12 @@
  */
 
 import { showDuration } from '../../lib/quantity.ts';
-import { OperatorError } from '../../model/errors.ts';
+import { type Exit, OperatorError } from '../../model/errors.ts';
 import type { DrainRecord } from '../../model/state.ts';
+import { outcomeExit, outcomeReport } from '../../status/reports/outcome.ts';
 import { type Command, type CommandContext, emit, flag, optionFlag, optionText, valued } from '../command.ts';
 import { callerOf } from '../record.ts';
-import { byDaemon, limitOf } from './cycling.ts';
+import { byDaemon, limitOf, printOutcome } from './cycling.ts';
 import { needDaemon } from './daemon-client.ts';
 import { reasonOf } from './pause.ts';
 
@@ -63,10 +64,20 @@ export const command: Command = {
     }
     const until = now + limitOf(ctx, defaultMs);
     await order(ctx, now, until);
-    const exit = await byDaemon(ctx, until + givingUpMs, (e) => e !== 'tempfail');
-    const { drained } = await needDaemon<Drained>(ctx, 'GET', '/drained');
+    let drained = false;
+    const isOver = async (exit: Exit): Promise<boolean> => {
+      ({ drained } = await needDaemon<Drained>(ctx, 'GET', '/drained'));
+      return drained || exit !== 'tempfail';
+    };
+    const conclude: typeof printOutcome = (_ctx, outcome) => {
+      // What other stages wait for does not keep a drained host.
+      if (!drained || !['ok', 'tempfail'].includes(outcomeExit(outcome))) return printOutcome(ctx, outcome);
+      emit(ctx, outcomeReport(outcome), () => 'drained: this host can be removed');
+      return 'ok';
+    };
+    const exit = await byDaemon(ctx, until + givingUpMs, isOver, { conclude });
     // A host that gave up the drain and kept its data also counts as converged, so `ok` is not enough.
-    if (exit !== 'ok' || drained) return exit ?? 'unavailable';
-    throw drainTimeoutError(until - now);
+    if (!drained && (exit === 'ok' || exit === 'tempfail')) throw drainTimeoutError(until - now);
+    return exit ?? 'unavailable';
   },
 };

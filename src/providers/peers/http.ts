@@ -1,6 +1,7 @@
 /** Queries the other members' agents in parallel, so that one that does not answer does not affect the other answers. */
 import type { Http, HttpAnswer } from '../../host/http/port.ts';
 import { budget, DeadlineExceeded, withDeadline } from '../../lib/deadline.ts';
+import { runningMs } from '../../lib/running.ts';
 import type { CallContext } from '../../model/call.ts';
 import { ProviderError } from '../../model/errors.ts';
 import type { PeerAnswer, PeerStatus } from '../../model/peer.ts';
@@ -134,8 +135,12 @@ const isUnreachable = (error: ProviderError): boolean =>
 
 /** Rejects only if the caller aborts. A peer that does not answer gets a `because` instead of a status. */
 export const createHttpPeers = ({ http, port, asker = newAsker() }: HttpPeersOptions): Peers => {
-  /** For each instance, how many requests in a row it has not answered in time. */
-  const unanswered = new Map<string, number>();
+  /** For each instance, how many requests in a row it has not answered in time, and since when. */
+  const unanswered = new Map<string, { readonly misses: number; readonly since: number }>();
+  const unreachable = (instance: string): Pick<PeerAnswer, 'unreachable' | 'unreachableMs'> => {
+    const before = unanswered.get(instance);
+    return { unreachable: true, ...(before && { unreachableMs: Math.round(runningMs() - before.since) }) };
+  };
   const askInFull = async (question: Question, ctx: CallContext): Promise<PeerAnswer> => {
     const { instance, address } = question.peer;
     try {
@@ -145,7 +150,9 @@ export const createHttpPeers = ({ http, port, asker = newAsker() }: HttpPeersOpt
     } catch (error) {
       ctx.signal.throwIfAborted();
       if (!(error instanceof ProviderError)) throw error;
-      if (isUnreachable(error)) unanswered.set(instance, (unanswered.get(instance) ?? 0) + 1);
+      const silence = isUnreachable(error) && unreachable(instance);
+      const { misses = 0, since = runningMs() } = unanswered.get(instance) ?? {};
+      if (silence) unanswered.set(instance, { misses: misses + 1, since });
       else unanswered.delete(instance);
       const isRefused = codeOf(error) === 'ECONNREFUSED';
       return {
@@ -153,13 +160,13 @@ export const createHttpPeers = ({ http, port, asker = newAsker() }: HttpPeersOpt
         address,
         because: error.message,
         ...(isRefused && { isRefused }),
-        ...(isUnreachable(error) && { unreachable: true }),
+        ...silence,
       };
     }
   };
   const askBriefly = async (question: Question, ctx: CallContext): Promise<PeerAnswer> => {
     const { instance, address } = question.peer;
-    const misses = unanswered.get(instance) ?? 0;
+    const misses = unanswered.get(instance)?.misses ?? 0;
     const isPass = question.lease === undefined && question.look === undefined;
     const asked = askInFull(question, ctx);
     if (misses === 0) return asked;
@@ -174,7 +181,7 @@ export const createHttpPeers = ({ http, port, asker = newAsker() }: HttpPeersOpt
         instance,
         address,
         because: 'its agent is unreachable: it has not answered in time',
-        unreachable: true,
+        ...unreachable(instance),
       };
     }
   };

@@ -150,12 +150,12 @@ const worstFirst = <P extends Problem>(problems: readonly P[]): readonly P[] =>
  */
 const shownProblemsOf = (
   host: Host,
-  { details }: OverviewInput,
+  input: OverviewInput,
   { covers = [], problems }: ClusterEvaluation,
 ): readonly HostProblem[] => {
   const fails = problems.some(({ instance, severity }) => instance === host.member.id && severity === 'fail');
   const passing = problems.flatMap(({ severity, is = [] }) => (severity === 'unknown' ? is : []));
-  return hostProblemsOf(host, details, covers)
+  return hostProblemsOf(host, input, covers)
     .filter(({ waits }) => host.self || !fails || waits !== true)
     .map((one) =>
       one.waits && one.after?.some((cause) => passing.includes(cause))
@@ -261,7 +261,7 @@ export const overviewOf = (input: OverviewInput): Overview => {
     ...seen.flatMap(({ hostProblems }) => hostProblems),
     ...evaluation.problems,
     ...local,
-    ...quorumProblems(hosts, input.details),
+    ...quorumProblems(hosts, input),
     ...environmentProblems(input, hosts),
   ];
   const found = withWaits(all, hosts, input.details);

@@ -56,6 +56,7 @@ export interface Host {
   readonly whyUnreachable: string;
   /** Not even the host has answered. */
   readonly isUnreachable?: boolean;
+  readonly unreachableMs?: number | undefined;
   /** What its services published, now or when the host last answered. */
   readonly services: PeerStatus['services'];
 }
@@ -137,6 +138,7 @@ export const hostsOf = (known: Known): readonly Host[] => {
       status,
       whyUnreachable: answer?.because ?? other,
       isUnreachable: answer?.unreachable === true,
+      unreachableMs: answer?.unreachableMs,
       services: (status ?? remembered.get(member.id))?.services ?? {},
     };
   };

@@ -1,5 +1,6 @@
 /** The problems that any host can have, in its agent, its stages, its checks. Pure. */
 
+import { serviceReport } from '../../cluster/reports/service.ts';
 import { serverReport } from '../../failover/role/server-report.ts';
 import type { OverviewMember, Problem } from '../../model/overview.ts';
 import type { FailingCheck, HealthSummary, PeerStatus, Reasons } from '../../model/peer.ts';
@@ -7,7 +8,8 @@ import { docPage, noAction, reloadAgent, runCycle } from '../../model/remedies.t
 import { staleAfterMs } from '../../model/report.ts';
 import { type Finding, on, type ProblemKind } from './causes.ts';
 import { lacksCopyTool } from './copy-tool.ts';
-import { type Host, type OwnDetails, onHost, problemOf, reasonsAt } from './input.ts';
+import { type Host, type OverviewInput, onHost, problemOf, reasonsAt } from './input.ts';
+import { pulsarRemedy } from './pulsar/remedies.ts';
 import { cycleAgain, goesOn, remedyOfCheck, remedyOfFailedStage } from './remedies.ts';
 import { awaitedBy } from './waits.ts';
 
@@ -36,6 +38,9 @@ const linked = (
   after: readonly ProblemKind[] = [],
 ): HostProblem => ({ ...found, is: on([member.id], ...is), after: on([member.id], ...after) });
 
+/** Longer than a reboot or a pause of the network takes, ms. */
+const lastingMs = 120_000;
+
 /** The problem of an unreachable host. The cloud's state of the instance explains it better than a network error. */
 const unreachableProblem = (host: Host): HostProblem => {
   const { lifecycle, machine, because } = host.member;
@@ -55,9 +60,11 @@ const unreachableProblem = (host: Host): HostProblem => {
   const reboot = /^i-[0-9a-f]+$/.test(id)
     ? `aws ec2 reboot-instances --instance-ids ${id}`
     : 'reboot that host';
-  const remedy = host.isUnreachable
-    ? `${reboot} # its host does not answer either; if that runs, repair the network instead`
-    : onHost('systemctl start --no-block hostkeel', host);
+  const ofHost =
+    (host.unreachableMs ?? 0) >= lastingMs
+      ? `${reboot} # its host does not answer either; if that runs, repair the network instead`
+      : 'agent status --watch # its host does not answer either, and may only be busy or rebooting';
+  const remedy = host.isUnreachable ? ofHost : onHost('systemctl start --no-block hostkeel', host);
   return hostProblem(host, 'fail', 'its agent does not answer', host.whyUnreachable, remedy);
 };
 
@@ -154,9 +161,12 @@ export const detailOf = (check: FailingCheck, reasons: Reasons | undefined): str
   return verdict && `${verdict.found} (${verdict.because})`;
 };
 
-const remedyOf = (check: FailingCheck, host: Host, reasons: Reasons | undefined): string => {
-  const verdict = verdictOf(check, reasons);
-  const remedy = remedyOfCheck(check, verdict);
+type Known = Pick<OverviewInput, 'details' | 'profiles'>;
+
+const remedyOf = (check: FailingCheck, host: Host, { details, profiles }: Known): string => {
+  const verdict = verdictOf(check, reasonsAt(host, details));
+  const remedy =
+    verdict?.remedy ?? pulsarRemedy(profiles[check.service], check) ?? remedyOfCheck(check, verdict);
   // It works on this host too, and the other's agent may be too old to have it.
   if (remedy.startsWith('agent orchestrator')) return remedy;
   // A replica's accounts are corrected on the primary, which that remedy says itself.
@@ -223,14 +233,14 @@ const clusterProblemKindsOf = ({ service, check }: FailingCheck): readonly Probl
   return ['quorum', 'leader'].includes(check) ? ['silent', `down ${service}`] : [];
 };
 
-/** All problems of one host. `details` are this host's own; `covered`: checks that are reported elsewhere. */
+/** All problems of one host. `covered`: checks that are reported elsewhere. */
 export const hostProblemsOf = (
   host: Host,
-  details: OwnDetails,
+  known: Known,
   covered: readonly string[],
 ): readonly HostProblem[] => {
   if (host.status === undefined) return [linked(host, unreachableProblem(host), ['silent'])];
-  const [{ about }, reasons] = [host.status, reasonsAt(host, details)];
+  const [{ about }, reasons] = [host.status, reasonsAt(host, known.details)];
   const checks = wrongChecks(host, covered)
     .filter((check) => !isClusterWide(check))
     .map((check) => {
@@ -240,7 +250,7 @@ export const hostProblemsOf = (
         severityOf(check),
         warning ?? noteOfCheck(check),
         detailOf(check, reasons),
-        remedyOf(check, host, reasons),
+        remedyOf(check, host, known),
       );
       return linked(host, { ...found, source: { service: check.service, check } }, ...problemKindsOf(check));
     });
@@ -252,19 +262,19 @@ export const hostProblemsOf = (
 };
 
 /** The problems from cluster-wide checks. Every host runs them, so each is reported once, preferably from this host. */
-export const quorumProblems = (hosts: readonly Host[], details: OwnDetails): readonly Finding[] => {
+export const quorumProblems = (hosts: readonly Host[], known: Known): readonly Finding[] => {
   const found = new Map<string, Finding>();
   const all = hosts.map(({ member }) => member.id);
   for (const host of hosts.toSorted((a, b) => Number(b.self) - Number(a.self)))
     for (const check of wrongChecks(host, []).filter(isClusterWide)) {
-      const detail = detailOf(check, reasonsAt(host, details));
+      const detail = detailOf(check, reasonsAt(host, known.details));
       const where = host.self && detail !== undefined ? '' : ` on ${host.name}`;
       if (!found.has(nameOfCheck(check)))
         found.set(nameOfCheck(check), {
           severity: severityOf(check),
           source: { service: check.service, check },
           because: `${noteOfCheck(check)}${where}${detail === undefined ? '' : `: ${detail}`}`,
-          remedy: remedyOf(check, host, reasonsAt(host, details)),
+          remedy: remedyOf(check, host, known),
           after: check.check === 'recoveries' ? ['cluster pause'] : on(all, ...clusterProblemKindsOf(check)),
         });
     }
@@ -276,5 +286,7 @@ export const stateOf = ({ status, member }: Host, health: OverviewMember['health
   if (status === undefined)
     return member.machine ?? (member.lifecycle === 'joining' ? 'launching' : 'no answer');
   if (status.about !== undefined && status.about.checkedMs === undefined) return 'starting';
+  if (health === 'pass' && serviceReport.ofEach(status.services).some(({ drained }) => drained))
+    return 'drained';
   return { pass: 'running', degraded: 'degraded', fail: 'failing', unknown: 'unknown' }[health];
 };

@@ -145,6 +145,7 @@ describe('Peers: http, an answer that is not to be believed', () => {
       because: 'its agent is unreachable: it has not answered in time',
       unreachable: true,
     });
+    expect(value[0]?.unreachableMs).toBeGreaterThan(0);
     expect(ms).toBeLessThan(700);
     up = true;
     expect((await round()).value[0]?.status?.instance).toBe('i-1');

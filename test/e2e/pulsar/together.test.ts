@@ -55,8 +55,11 @@ step('report each step of a rolling restart', async () => {
   for (const host of cluster.hosts) await host.writeFile('/etc/hostkeel/agent.yaml', changed);
   await Promise.all(cluster.hosts.map((host) => host.run(['sh', '-c', reloadAgent])));
   const third = cluster.bed.host('orders-3');
-  for (const step of [1, 2])
-    await untilAnswered(third, ['status'], 1, `Rolling restart: brokers, ${step} of 2 (orders-`, 200_000);
+  await Promise.all(
+    [1, 2].map((number) =>
+      untilAnswered(third, ['status'], 1, `Rolling restart: brokers, now orders-${number}`, 400_000),
+    ),
+  );
   await untilAnswered(third, ['status'], 0, 'would be survived.\n', 200_000);
 });
 

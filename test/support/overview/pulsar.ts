@@ -27,7 +27,7 @@ const forcedOf = (id: string, { checks = [], down, noBroker, about, told }: Puls
         written: '1 2 3',
         ...told?.['zookeeper'],
       },
-      bookkeeper: { version: '4.17.1' },
+      bookkeeper: { version: '4.17.1', ...told?.['bookkeeper'] },
       ...(noBroker ? {} : { broker: { version: '4.0.4', ...told?.['broker'] } }),
     },
   },

@@ -25,6 +25,7 @@ const counting: { readonly [check: string]: string } = {
   bookies: 'bookkeeper',
   storage: 'bookkeeper',
   ensembles: 'bookkeeper',
+  owners: 'broker',
 };
 
 const isSecuring = ({ check }: { readonly check: string }): boolean => check === 'tls' || check === 'tokens';

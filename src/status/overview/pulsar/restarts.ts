@@ -14,6 +14,8 @@ const unsteadyMs = 120_000;
 /** For so long it is mentioned, ms. */
 const mentionedMs = 86_400_000;
 
+const mostNamed = 3;
+
 const logOf = ({ host, profile }: PulsarServer): string =>
   onHost(`journalctl -u ${unitNameOf(profile)} -n 50`, host);
 
@@ -36,7 +38,10 @@ const hasRejectedSettings = ({ host, service }: PulsarServer): boolean =>
     ({ name, result }) => name === settingsStage(service) && result === 'failed',
   ) === true;
 
-/** The progress of a rolling restart: a sentence with a leading space, or nothing. */
+/**
+ * What is left of a rolling restart: a sentence with a leading space, or nothing. It counts no steps, because a server that is not
+ * due may be done, or its agent may have yet to see the change.
+ */
 export const rollOf = (input: OverviewInput, servers: readonly PulsarServer[]): string => {
   const holder = servers.find((server) => hasTurn(input, server));
   if (holder !== undefined && hasRejectedSettings(holder))
@@ -46,14 +51,18 @@ export const rollOf = (input: OverviewInput, servers: readonly PulsarServer[]): 
   const next = holder ?? servers.find(wantsTurn);
   if (next === undefined) return '';
   const alike = servers.filter(({ profile }) => profile === next.profile);
-  const step = alike.length - alike.filter((server) => server !== next && isDue(server)).length;
+  const later = alike.filter((server) => server !== next && isDue(server)).map(({ host }) => host.name);
+  const then =
+    later.length === 0
+      ? ''
+      : `, then ${later.length > mostNamed ? `${later.length} more` : later.join(', ')}`;
   const others = new Set(
     servers
       .filter((server) => !alike.includes(server) && isDue(server))
       .map(({ profile }) => `${nouns[profile]}s`),
   );
   const rest = others.size === 0 ? '' : `; also due: ${[...others].join(', ')}`;
-  return ` Rolling restart: ${nouns[next.profile]}s, ${step} of ${alike.length} (${holder?.host.name ?? 'waits for its turn'})${rest}.`;
+  return ` Rolling restart: ${nouns[next.profile]}s, ${holder === undefined ? 'next' : 'now'} ${next.host.name}${then}${rest}.`;
 };
 
 const restartOf = (input: OverviewInput, server: PulsarServer): readonly Finding[] => {

@@ -18,7 +18,7 @@ afterEach(() => host.remove());
 const daemon = async (outcomes: readonly ReturnType<typeof outcomeOf>[], drained = true) => {
   let count = 0;
   const cycle = async () => snapshotOf(outcomes[Math.min(count++, outcomes.length - 1)]);
-  const control = controlSample({ cycle, drained: () => drained });
+  const control = controlSample({ cycle, drained: () => drained && count >= outcomes.length });
   await host.daemon(controlRoutes(viewSample(), control));
   return () => control.calls.flatMap(([, record]) => (typeof record === 'object' ? [record] : []));
 };
@@ -36,6 +36,16 @@ describe('agent drain', () => {
     expect(record).toMatchObject({ by: 'ada', reason: 'new disks' });
     expect(spanOf(record ?? {})).toBe(4 * 3_600_000);
   }, 20_000);
+
+  it('ends by saying that the host may go, whatever else waits there', async () => {
+    await daemon([outcomeOf(waiting)]);
+    expect(await host.agent(['drain'])).toEqual({
+      code: 0,
+      stdout: 'drained: this host can be removed\n',
+      stderr: '',
+    });
+    expect(await host.json(['drain'])).toMatchObject({ schema: 'hostkeel/once/1' });
+  });
 
   it('fails after its timeout, even though no stage is waiting any more', async () => {
     const asked = await daemon([outcomeOf(waiting), done], false);

@@ -75,9 +75,32 @@ it('reports the progress of a rolling restart, and does not count the broker tha
     { facts: { roles } },
   );
   expect(overview.sentence).toMatch(
-    /2 of 3 brokers write.* Rolling restart: brokers, 2 of 3 \(events-2\)\.$/,
+    /2 of 3 brokers write.* Rolling restart: brokers, now events-2, then events-3\.$/,
   );
   expect(causesOf(overview)).toEqual(['events-2: its broker is restarting in its turn']);
+});
+
+it('does not take the first host that has seen a change for the last step of the roll', () => {
+  const unit = 'hostkeel-broker.service';
+  const roles = known({ ...recordIn(), tickets: [{ number: 1, instance: 'i-2', unit }] }, at);
+  const { sentence } = pulsarOverview({ 'i-2': { about: { pending: [unit] } } }, { facts: { roles } });
+  expect(sentence).toMatch(/Rolling restart: brokers, now events-2\.$/);
+});
+
+it('shows a drained host as drained', () => {
+  const { members } = pulsarOverview({ 'i-2': { told: { bookkeeper: { drained: true } } } });
+  expect(members.map(({ state }) => state)).toEqual(['running', 'drained', 'running']);
+});
+
+it.each([
+  ['zookeeper/identity', 'self', 'restarts it with the new list'],
+  ['zookeeper/followers', 'quorum', 'replace a host that is down'],
+  ['bookkeeper/registered', 'member', 'grow the volume'],
+  ['broker/storage', 'quorum', 'replace a host that is down'],
+  ['broker/settings', 'self', 'agent config validate'],
+])('says what ends a degraded %s', (name, level, remedy) => {
+  const { problems } = pulsarOverview({ 'i-2': { checks: [check(name, level, 'degraded')] } });
+  expect(problems[0]?.remedy).toContain(remedy);
 });
 
 it('reports no rolling restart after a rollback, although the host keeps its turn', () => {

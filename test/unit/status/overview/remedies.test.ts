@@ -134,16 +134,20 @@ describe("the cause's own remedy is carried through", () => {
   });
 });
 
-it('a host that does not answer at all is not told to start its agent', () => {
+it('a host that does not answer at all is not told to start its agent, and to reboot only once that has lasted', () => {
   const input = forced.inputIn({ hosts: { 'i-3': 'silent' } });
-  const peers = input.facts.peers.map((peer) =>
-    peer.status ? peer : { ...peer, unreachable: true as const },
-  );
-  const remedies = [input, { ...input, facts: { ...input.facts, peers } }].map(
+  const after = (unreachableMs: number) => {
+    const peers = input.facts.peers.map((peer) =>
+      peer.status ? peer : { ...peer, unreachable: true as const, unreachableMs },
+    );
+    return { ...input, facts: { ...input.facts, peers } };
+  };
+  const remedies = [input, after(3_000), after(120_000)].map(
     (one) => groupsOf(overviewOf(one))[0]?.remedy.split(' #')[0],
   );
   expect(remedies).toEqual([
     'on orders-3: systemctl start --no-block hostkeel',
+    'agent status --watch',
     'aws ec2 reboot-instances --instance-ids i-3',
   ]);
 });
