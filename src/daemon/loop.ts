@@ -12,7 +12,7 @@ import { messageOf } from '../lib/message.ts';
 import type { AgentConfig } from '../model/config.ts';
 import { OperatorError } from '../model/errors.ts';
 import type { Log } from '../model/log.ts';
-import type { Outcome } from '../model/plan.ts';
+import { type Outcome, urgentRestarts } from '../model/plan.ts';
 import type { RunningAgent } from './agent.ts';
 import type { Supervision } from './systemd/notify.ts';
 
@@ -53,7 +53,7 @@ const nextOf = ({ urgent, converged, plan, facts }: Snapshot): Next => {
   );
   const due = dues.length === 0 ? {} : { due: Math.min(...dues) };
   if (urgent) return { pace: 'urgent', ...due };
-  return { pace: converged ? 'rest' : 'forming', ...due };
+  return { pace: converged && urgentRestarts(plan.stages).length === 0 ? 'rest' : 'forming', ...due };
 };
 
 export class Loop {

@@ -11,7 +11,12 @@ export interface Skip {
   readonly because: string;
   /** For a pending restart: the maintenance window in which it is due. */
   readonly window?: WindowTimes;
+  /** For a pending restart: it goes before all others. */
+  readonly urgent?: true;
 }
+
+export const urgentRestarts = (stages: readonly Pick<PlannedStage, 'pending'>[]): readonly string[] =>
+  stages.flatMap(({ pending }) => pending.flatMap(({ subject, urgent }) => (urgent ? [subject] : [])));
 
 export const scheduledRestarts = (
   stages: readonly Pick<PlannedStage, 'pending'>[],

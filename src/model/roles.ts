@@ -125,6 +125,8 @@ export interface Ticket {
   readonly number: number;
   readonly instance: string;
   readonly unit: string;
+  /** For a restart that goes before all others. An older agent takes it for an ordinary ticket. */
+  readonly urgent?: true;
   /** `done` by its holder, or `void` because the holder is gone for good. Absent: the ticket is still outstanding. */
   readonly ended?: 'done' | 'void';
 }

@@ -77,6 +77,11 @@ export interface UnitWant {
   /** `free`: at once. `governed`: one host of the cluster at a time. `held`: not now; it is shown as pending. */
   readonly restart: 'free' | 'governed' | 'held';
   readonly restartBecause: string;
+  /**
+   * The cluster lacks redundancy until this restart. It goes before all others, and waits neither for the restart interval nor
+   * for the health of other services, so `restart` alone must say whether the server can be spared.
+   */
+  readonly urgent?: true;
   /** What frees a held restart, if a switchover does not. */
   readonly restartRemedy?: string;
   /** A restart for changed settings waits until this maintenance window is open. */

@@ -128,9 +128,9 @@ const ticketsOf = (decoded: readonly Decoded[]): readonly Ticket[] | undefined =
   const tickets = decoded.flatMap((d) => (d.kind === 'ticket' ? [d.entry] : []));
   if (tickets.length === 0) return undefined;
   return tickets
-    .map(({ number, instance, unit }): Ticket => {
+    .map(({ number, instance, unit, urgent }): Ticket => {
       const ended = ends.get(number);
-      return { number, instance, unit, ...(ended === undefined ? {} : { ended }) };
+      return { number, instance, unit, ...(urgent && { urgent }), ...(ended === undefined ? {} : { ended }) };
     })
     .sort(ascending((t) => t.number));
 };

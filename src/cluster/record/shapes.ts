@@ -111,7 +111,12 @@ export const isVoters = entryGuard<VotersEntry>({
 });
 export const isServerId = entryGuard<ServerIdEntry>({ serverId: count, holder });
 
-export const isTicket = entryGuard<TicketEntry>({ number: count, instance, unit: line });
+export const isTicket = entryGuard<TicketEntry>({
+  number: count,
+  instance,
+  unit: line,
+  urgent: z.optional(z.literal(true)),
+});
 export const isTicketDone = entryGuard<TicketDoneEntry>({
   number: count,
   result: z.enum(['done', 'void']),

@@ -6,6 +6,9 @@
  * - Its holder ends it when healthy again, with no restart pending. Others may end it only if the holder is gone for good.
  * - A host acts on its ticket only while all others are healthy.
  * - A host never acts on a reading that lacks its own writes.
+ *
+ * An urgent restart depends on its own service alone, or a broken broker could keep ZooKeeper's quorum at risk for good. Its
+ * ticket waits only for earlier ones of the same unit, and ends when that service is healthy. No ordinary restart begins meanwhile.
  */
 import type { MemberList } from '../../model/membership.ts';
 import type { GovernorStatus, PeerAnswer } from '../../model/peer.ts';
@@ -20,12 +23,19 @@ export interface TicketMemory {
   readonly since: number;
 }
 
+export interface OwnRestarts extends Pick<GovernorStatus, 'well' | 'wants'> {
+  /** The units whose pending restart is urgent. */
+  readonly urgentUnits?: readonly string[];
+  /** The units whose service is healthy, whatever else ails the host. */
+  readonly wellUnits?: readonly string[];
+}
+
 export interface TicketView {
   /** ms since boot. */
   readonly now: number;
   readonly self: string;
   /** Undefined before this agent's first observation. */
-  readonly own: Pick<GovernorStatus, 'well' | 'wants'> | undefined;
+  readonly own: OwnRestarts | undefined;
   readonly roles: Reading<RoleRecord>;
   readonly members: Reading<MemberList>;
   readonly peers: readonly PeerAnswer[];
@@ -79,19 +89,22 @@ const othersOf = (list: MemberList, voters: readonly string[], self: string): re
   return [...all].filter((id) => id !== self);
 };
 
-/** Whether every other host answers and is healthy. If there are voters, those others must also be a quorum. */
-const areOthersHealthy = (view: TicketView, record: RoleRecord): boolean => {
+/** Every other host must answer and be healthy, unless the restart is urgent. If there are voters, the others must be a quorum. */
+const canBeSpared = (view: TicketView, record: RoleRecord, isUrgent = false): boolean => {
   if (view.members.kind === 'unknown') return false;
   const voters = newestVoters(record)?.members.map((v) => v.instance) ?? [];
   const others = othersOf(view.members.value, voters, view.self);
   const size = Math.max(others.length + 1, voters.length);
   const isQuorate = voters.length === 0 || size === 1 || others.length >= quorumOf(size);
-  return isQuorate && others.every((id) => statusOf(view, id)?.well === true);
+  return isQuorate && (isUrgent || others.every((id) => statusOf(view, id)?.well === true));
 };
 
 /** Only a complete reading proves a host gone. One that does not answer may be in the middle of its restart. */
 const isGone = ({ members }: TicketView, instance: string): boolean =>
   members.kind === 'known' && members.value.members.some((m) => m.id === instance && m.lifecycle === 'gone');
+
+const isAnyUrgent = ({ own, peers }: TicketView): boolean =>
+  (own?.urgentUnits ?? []).length > 0 || peers.some(({ status }) => status?.governor?.urgent === true);
 
 const hold = (view: TicketView, record: RoleRecord, ticket: Ticket): TicketDecision => {
   const nothing = { memory: undefined, grants: new Set<string>() };
@@ -99,24 +112,44 @@ const hold = (view: TicketView, record: RoleRecord, ticket: Ticket): TicketDecis
     if (!isGone(view, ticket.instance)) return nothing;
     return { ...nothing, entry: ending(ticket, 'void', `its holder ${ticket.instance} is gone for good`) };
   }
-  if (view.own?.well === true && !view.own.wants.includes(ticket.unit)) {
-    return {
-      ...nothing,
-      entry: ending(ticket, 'done', `this host is healthy and no longer needs to restart ${ticket.unit}`),
-    };
+  const { own } = view;
+  const { unit } = ticket;
+  const isWell = own?.well === true || (ticket.urgent === true && own?.wellUnits?.includes(unit) === true);
+  if (isWell && !own?.wants.includes(unit)) {
+    const because = `this host is healthy and no longer needs to restart ${unit}`;
+    return { ...nothing, entry: ending(ticket, 'done', because) };
   }
-  return areOthersHealthy(view, record) ? { ...nothing, grants: new Set([ticket.unit]) } : nothing;
+  const isUrgent = ticket.urgent === true || own?.urgentUnits?.includes(unit) === true;
+  if (isWell && !isUrgent && isAnyUrgent(view))
+    return { ...nothing, entry: ending(ticket, 'done', `an urgent restart goes before that of ${unit}`) };
+  return canBeSpared(view, record, isUrgent) ? { ...nothing, grants: new Set([unit]) } : nothing;
+};
+
+const urgentEntry = (
+  view: TicketView,
+  record: RoleRecord,
+  open: readonly Ticket[],
+  number: number,
+): TicketEntry | undefined => {
+  const unit = view.own?.urgentUnits?.find((name) => view.own?.wants.includes(name));
+  if (unit === undefined || open.some((t) => t.urgent || t.unit === unit) || !canBeSpared(view, record, true))
+    return undefined;
+  return {
+    key: roleKeys.ticket(number),
+    value: JSON.stringify({ v: 1, number, instance: view.self, unit, urgent: true }),
+    because: `the restart of ${unit} goes before all others, and no host holds a ticket for it`,
+  };
 };
 
 const take = (view: TicketView, record: RoleRecord, memory: TicketMemory): TicketDecision => {
   const nothing = { memory, grants: new Set<string>() };
   const unit = view.own?.wants[0];
-  if (unit === undefined) return nothing;
+  if (unit === undefined || isAnyUrgent(view)) return nothing;
   const before = view.peers.filter(
     (p) => p.instance < view.self && (p.status?.governor?.wants.length ?? 0) > 0,
   );
   const quietMs = Math.max(view.intervalMs, leastQuietMs) + before.length * staggerMs;
-  if (view.now - memory.since < quietMs || !areOthersHealthy(view, record)) return nothing;
+  if (view.now - memory.since < quietMs || !canBeSpared(view, record)) return nothing;
   const number = memory.last + 1;
   const entry: TicketEntry = {
     key: roleKeys.ticket(number),
@@ -131,7 +164,7 @@ export const describeTicketHolder = ({
   roles,
   peers,
 }: Pick<TicketView, 'roles' | 'peers'>): string | undefined => {
-  const open = lastKnown(roles)?.value.tickets?.find((t) => t.ended === undefined);
+  const open = lastKnown(roles)?.value.tickets?.findLast((t) => t.ended === undefined);
   if (open === undefined) return undefined;
   const { instance, unit } = open;
   const governor = peers.find((p) => p.instance === instance)?.status?.governor;
@@ -147,8 +180,11 @@ export const decideTicket = (view: TicketView, before: TicketMemory | undefined)
   // A newer version wrote a ticket that this agent cannot read.
   if (roles.value.foreign.some((key) => /^ticket(-done)?\//.test(key))) return nothing;
   const tickets = roles.value.tickets ?? [];
-  const open = tickets.find((t) => t.ended === undefined);
-  if (open !== undefined) return hold(view, roles.value, open);
+  const open = tickets.filter((t) => t.ended === undefined);
   const last = tickets.at(-1)?.number ?? 0;
+  const entry = urgentEntry(view, roles.value, open, last + 1);
+  if (entry !== undefined) return { ...nothing, entry };
+  const current = open.find((t) => t.urgent) ?? open[0];
+  if (current !== undefined) return hold(view, roles.value, current);
   return take(view, roles.value, before?.last === last ? before : { last, since: now });
 };

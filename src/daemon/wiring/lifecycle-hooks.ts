@@ -39,9 +39,10 @@ export const awaitedStages = (
   const launched = (): HookCondition | undefined => {
     const own = ownStatus(facts, config, services, governor);
     if (own === undefined) return healthCondition({});
-    return services.some((s) => s.guards)
+    const ofHost = services.some((s) => s.guards)
       ? launchCondition(facts, config.cluster, own)
       : healthCondition(own);
+    return ofHost ?? services.flatMap((s) => s.launchCondition?.(facts) ?? [])[0];
   };
   return [
     ...leavingStages(

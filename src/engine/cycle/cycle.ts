@@ -90,6 +90,8 @@ export class Cycle {
       const plan = selection === undefined ? whole.plan : selected(whole.plan, selection, facts.state);
       const outcome = await this.#apply({ facts, plan }, progress, signal);
       governor.ended(plan, outcome);
+      // The end of another host's turn must not stay unseen behind a cached reading.
+      if (governor.status?.urgent) collector.expireRoles();
       changed ||= outcome.changed;
       const waitedMs = clock.now().mono - actedAt;
       const again =

@@ -6,10 +6,18 @@ import {
   govern,
   grantsFor,
 } from '../../cluster/restarts/governor.ts';
+import type { OwnRestarts } from '../../cluster/restarts/tickets.ts';
 import { newestVoters } from '../../cluster/voters/listed.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { GovernorStatus } from '../../model/peer.ts';
-import { type Outcome, type Plan, type StageResult, scheduledRestarts } from '../../model/plan.ts';
+import {
+  type Outcome,
+  type Plan,
+  type StageResult,
+  scheduledRestarts,
+  urgentRestarts,
+} from '../../model/plan.ts';
+import { unitNameOf } from '../../model/program.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { BoundService } from '../profile/bind.ts';
 import { type RestartGrants, Tickets } from './tickets.ts';
@@ -34,6 +42,7 @@ const idleIn = ({ stages }: Plan): ReadonlySet<string> => {
 export class Governor {
   #memory: GovernorMemory | undefined;
   #own: Omit<GovernorStatus, 'ticket'> | undefined;
+  #units: Pick<OwnRestarts, 'urgentUnits' | 'wellUnits'> = {};
   readonly #services: readonly BoundService[];
   readonly #intervalMs: number;
   readonly #tickets: Tickets | undefined;
@@ -57,7 +66,8 @@ export class Governor {
   read(facts: Facts): RestartGrants {
     const self = lastKnown(facts.identity)?.value.instance;
     if (self === undefined) return { grants: new Set(), stages: [] };
-    if (this.#tickets !== undefined) return this.#tickets.read(facts, self, this.#own);
+    if (this.#tickets !== undefined)
+      return this.#tickets.read(facts, self, this.#own && { ...this.#own, ...this.#units });
     const view = this.#view(facts, self);
     this.#memory = govern(view, this.#memory);
     return { grants: grantsFor(view, this.#memory), stages: [] };
@@ -72,9 +82,15 @@ export class Governor {
     const idle = idleIn(plan);
     const isWell = ({ name, required, result }: StageResult): boolean =>
       !required || result === 'completed' || result === 'skipped' || (result === 'waiting' && idle.has(name));
+    const urgentUnits = urgentRestarts(plan.stages);
+    const isServiceWell = ({ name }: BoundService): boolean =>
+      outcome.stages.every((stage) => stage.service !== name || (isWell(stage) && stage.done.length === 0));
+    const wellUnits = this.#services.filter(isServiceWell).map(({ profile }) => unitNameOf(profile));
+    this.#units = { urgentUnits, wellUnits };
     this.#own = {
       well: !outcome.changed && outcome.stages.every(isWell),
       wants: [...new Set(plan.stages.flatMap((s) => s.awaitsTurn ?? []))],
+      ...(urgentUnits.length > 0 && { urgent: true }),
       ...(scheduledRestarts(plan.stages).length > 0 && { scheduled: true }),
     };
   }

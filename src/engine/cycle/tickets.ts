@@ -1,9 +1,13 @@
 /**
  * Takes turns to restart through tickets in the role store: this process's memory of them, and the stage that writes them.
  */
-import { decideTicket, type TicketEntry, type TicketMemory } from '../../cluster/restarts/tickets.ts';
+import {
+  decideTicket,
+  type OwnRestarts,
+  type TicketEntry,
+  type TicketMemory,
+} from '../../cluster/restarts/tickets.ts';
 import type { Facts } from '../../model/facts.ts';
-import type { GovernorStatus } from '../../model/peer.ts';
 import type { Outcome, Plan } from '../../model/plan.ts';
 import type { DesiredStage } from '../../model/want.ts';
 
@@ -51,7 +55,7 @@ export class Tickets {
     this.#intervalMs = intervalMs;
   }
 
-  read(facts: Facts, self: string, own: Pick<GovernorStatus, 'well' | 'wants'> | undefined): RestartGrants {
+  read(facts: Facts, self: string, own: OwnRestarts | undefined): RestartGrants {
     const { roles, members, peers, at } = facts;
     const turn = decideTicket(
       {

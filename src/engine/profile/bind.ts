@@ -2,6 +2,7 @@
  * Binds a profile to its options. The rest of the agent sees a service only in this form, with the profile's types erased.
  */
 
+import type { HookCondition } from '../../cluster/lifecycle/hook-wait.ts';
 import type { Coordination } from '../../cluster/restarts/governor.ts';
 import type { ProfileSchema } from '../../config/profiles.ts';
 import { profileOf } from '../../config/profiles.ts';
@@ -112,6 +113,8 @@ export interface BoundService {
   readonly drains: boolean;
   /** Whether no other host needs this host's data any more. */
   isDrained(facts: Facts): boolean;
+  /** What the launch hook waits for besides this host's health. */
+  launchCondition?(facts: Facts): HookCondition | undefined;
   /** Whether the server may reach the instance metadata; undefined without a server, or while that is not known. */
   instanceMetadata?(facts: Facts): MetadataDecision | undefined;
   /** The unit of its server or program, if it has one. */
@@ -170,6 +173,7 @@ const bindOperations = <Options, Observed>(
     mainUnit: (facts) => profile.mainUnit?.(at(facts), own(facts)),
     arbiter: (facts) => profile.arbiter?.viewCluster(at(facts), facts, own(facts)),
     isDrained: (facts) => profile.data?.isDrained?.(at(facts), facts, own(facts)) ?? true,
+    launchCondition: (facts) => profile.data?.launchCondition?.(at(facts), facts, own(facts)),
     recovers: (facts) => profile.data?.recovers?.(at(facts), facts, own(facts)),
     switchOver: (facts, plan, ports, ctx) => profile.arbiter?.switchOver(at(facts), facts, plan, ports, ctx),
     unblock: (facts, request, ports, ctx) => profile.arbiter?.unblock(at(facts), facts, request, ports, ctx),

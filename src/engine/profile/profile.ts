@@ -5,6 +5,7 @@
  */
 
 import type { z } from 'zod';
+import type { HookCondition } from '../../cluster/lifecycle/hook-wait.ts';
 import type { Coordination } from '../../cluster/restarts/governor.ts';
 import type { Templating } from '../../config/profiles.ts';
 import type { ArbiterView, Unblocked, UnblockRequest } from '../../model/arbiter.ts';
@@ -225,6 +226,8 @@ export interface DataOperations<Options, Observed> {
    * that cannot be read, the host counts as needed.
    */
   readonly isDrained?: PureOperation<Options, Observed, boolean>;
+  /** What must happen before a new host goes into service, which lets an instance refresh take the next one. */
+  readonly launchCondition?: PureOperation<Options, Observed, HookCondition | undefined>;
 }
 
 /** A kind of service. The optional groups at the end are for special kinds of services. */

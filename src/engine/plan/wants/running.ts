@@ -71,7 +71,13 @@ const restart = (
   return {
     steps,
     ...(want.restart === 'governed' ? { awaitsTurn: [want.name] } : {}),
-    pending: [{ subject: want.name, because: `restart of ${want.name} is pending: ${why} (${because})` }],
+    pending: [
+      {
+        subject: want.name,
+        because: `restart of ${want.name} is pending: ${why} (${because})`,
+        ...(want.urgent && { urgent: true }),
+      },
+    ],
   };
 };
 

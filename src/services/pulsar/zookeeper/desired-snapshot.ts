@@ -7,14 +7,14 @@ import { lastKnown } from '../../../model/reading.ts';
 import type { Want } from '../../../model/want.ts';
 import { textFile } from '../../common/desired-files.ts';
 import type { Observed } from './observed.ts';
-import { replayDropIn } from './places.ts';
+import { repairMark, replayDropIn } from './places.ts';
 
 const text = '[Service]\nEnvironment=JDK_JAVA_OPTIONS=-Dzookeeper.snapshot.trust.empty=true\n';
 
 /** The drop-in is none of the unit's settings, so neither its coming nor its going restarts a server. */
 export const replayWants = ({ data }: Pick<Observed, 'data'>): readonly Want[] => {
-  const { isFirstSnapshotTorn, hasReplayDropIn } = lastKnown(data)?.value ?? {};
-  if (isFirstSnapshotTorn) {
+  const { isFirstSnapshotTorn, hasReplayDropIn, entries } = lastKnown(data)?.value ?? {};
+  if (isFirstSnapshotTorn && !entries?.includes(repairMark)) {
     const because = 'a power loss has left snapshot.0 empty, so the server replays its logs from the start';
     return [{ ...textFile(replayDropIn, text, because), lasting: true }];
   }

@@ -8,27 +8,38 @@ import type { FileWant, UnitWant, Want } from '../../../model/want.ts';
 import { runningUnit } from '../../common/desired-stage.ts';
 import { note, waitFor } from '../../common/desired-steps.ts';
 import { isStray } from './in-force.ts';
-import { type Ensemble, ensembleText, nameOfHolder, wantedEnsemble, zookeeperReportIn } from './members.ts';
+import {
+  type Ensemble,
+  ensembleText,
+  nameOfHolder,
+  outdatedIn,
+  wantedEnsemble,
+  zookeeperReportIn,
+} from './members.ts';
 import { isServing, type Observed } from './observed.ts';
-import { unitName } from './places.ts';
+import { repairMark, unitName } from './places.ts';
 
 const leads = ({ srvr }: Observed): boolean => srvr.kind === 'said' && srvr.value.mode === 'leader';
 
-/** The other instances that still need a restart: they run with an older ensemble, or their agent asks for one. */
-const othersBefore = ({ peers }: Facts, ensemble: Ensemble): readonly string[] => {
-  const wanted = wantedEnsemble(ensemble);
-  const older = ensemble.members
-    .filter(({ report }) => typeof report?.ensemble === 'string' && report.ensemble !== wanted)
-    .map(({ holder }) => holder.instance);
+/**
+ * The other instances that still need a restart: they run with an older ensemble, or their agent asks for one. The latter get no
+ * turn before an urgent restart.
+ */
+const othersBefore = ({ peers }: Facts, ensemble: Ensemble, isUrgent: boolean): readonly string[] => {
+  const older = outdatedIn(ensemble).map(({ instance }) => instance);
   const wanting = peers
-    .filter((p) => p.status?.governor?.wants.includes(unitName) === true)
+    .filter((p) => !isUrgent && p.status?.governor?.wants.includes(unitName) === true)
     .map((p) => p.instance);
   const others = new Set(peers.map((p) => p.instance));
   return [...new Set([...older, ...wanting])].filter((instance) => others.has(instance)).toSorted();
 };
 
 /** The other slot holders that are not in the quorum. With one more server down, a quorum might be impossible. */
-const absentIn = ({ identity }: Facts, { others }: Observed, { members }: Ensemble): readonly string[] => {
+export const absentIn = (
+  { identity }: Facts,
+  { others }: Observed,
+  { members }: Ensemble,
+): readonly string[] => {
   const self = lastKnown(identity)?.value.instance;
   const isAway = ({ slot }: SlotEntry): boolean => {
     const kind = others[slot]?.kind;
@@ -43,7 +54,7 @@ const absentIn = ({ identity }: Facts, { others }: Observed, { members }: Ensemb
  * The number of synced followers, from the leader, or else from its agent, whose report may be a cycle old. Undefined if
  * neither answers.
  */
-const syncedIn = ({ mntr, others }: Observed, { members }: Ensemble): number | undefined =>
+export const syncedIn = ({ mntr, others }: Observed, { members }: Ensemble): number | undefined =>
   [
     ...[mntr, ...Object.values(others)].map((reported) =>
       reported.kind === 'said' ? reported.value.syncedFollowers : undefined,
@@ -63,10 +74,24 @@ export const whyStillNeeded = (facts: Facts, observed: Observed, ensemble: Ensem
     : undefined;
 };
 
+/** Whether a slot has moved to another address since the server started. Outside a quorum it does not report its list. */
+const hasMissedMove = (service: string, { roles }: Facts, { unit }: Observed): boolean => {
+  const startedAt = lastKnown(unit)?.value.startedAt ?? Number.POSITIVE_INFINITY;
+  const claims = (lastKnown(roles)?.value.slots ?? []).filter((claim) => claim.service === service);
+  return claims.some(
+    ({ slot, epoch, address, at }) =>
+      Date.parse(at) > startedAt &&
+      claims.some(
+        (former) => former.slot === slot && former.epoch === epoch - 1 && former.address !== address,
+      ),
+  );
+};
+
 /** Why a restart of this server is harmless; undefined if it may not be. */
 const whyRestartIsHarmless = (service: string, facts: Facts, observed: Observed): string | undefined => {
   if (lastKnown(observed.data)?.value.myid === undefined) return 'it was never part of the ensemble';
-  return isStray(service, facts, observed)
+  return isStray(service, facts, observed) ||
+    (observed.srvr.kind === 'not-serving' && hasMissedMove(service, facts, observed))
     ? 'it takes part in no quorum, and may find the others only with its new settings'
     : undefined;
 };
@@ -76,13 +101,20 @@ const restartRule = (service: string, facts: Facts, observed: Observed, ensemble
   if (because !== undefined) return { restart: 'free', restartBecause: because };
   const problem = whyStillNeeded(facts, observed, ensemble);
   if (problem !== undefined) return { restart: 'held', restartBecause: problem };
-  const before = leads(observed) ? othersBefore(facts, ensemble) : [];
+  const self = lastKnown(facts.identity)?.value.instance;
+  const isUrgent = outdatedIn(ensemble).some(({ instance }) => instance === self);
+  const urgency = isUrgent && ({ urgent: true } as const);
+  const before = leads(observed) ? othersBefore(facts, ensemble, isUrgent) : [];
   return before.length === 0
-    ? { restart: 'governed', restartBecause: 'the servers of a quorum restart one host at a time' }
-    : { restart: 'held', restartBecause: `it leads: ${before.join(', ')} first` };
+    ? {
+        restart: 'governed',
+        restartBecause: 'the servers of a quorum restart one host at a time',
+        ...urgency,
+      }
+    : { restart: 'held', restartBecause: `it leads: ${before.join(', ')} first`, ...urgency };
 };
 
-type Rule = Pick<UnitWant, 'restart' | 'restartBecause'>;
+type Rule = Pick<UnitWant, 'restart' | 'restartBecause' | 'urgent'>;
 
 const hourMs = 3_600_000;
 
@@ -132,10 +164,14 @@ export const unitWant = (
   ensemble: Ensemble,
   files: readonly FileWant[],
 ): UnitWant => {
-  const rule = restartRule(service, facts, observed, ensemble);
+  const { urgent, ...rule } = restartRule(service, facts, observed, ensemble);
+  const repeated = again(service, facts, observed, ensemble, rule);
+  // A restart that is left to an operator must not hold up all others.
+  const isGivenUp = repeated.again !== undefined && repeated.again.beforeRestart === undefined;
   return {
     ...runningUnit(unitName, files, rule, 'the ZooKeeper server'),
-    ...again(service, facts, observed, ensemble, rule),
+    ...repeated,
+    ...(urgent && !isGivenUp && { urgent }),
   };
 };
 
@@ -163,7 +199,8 @@ export const startAsItStands = (
   because: string,
 ): readonly Want[] => {
   if (unit.kind === 'unknown' || data.kind === 'unknown') return [];
-  const { marker, myid, ports } = data.value;
+  const { marker, myid, ports, entries } = data.value;
+  if (entries.includes(repairMark)) return [];
   const claimed = marker.kind === 'ok' ? marker.value.claimed?.slot : undefined;
   const isDown = unit.value.active === 'inactive' || unit.value.active === 'failed';
   if (!isDown || ports === undefined || claimed === undefined || myid !== String(claimed)) return [];

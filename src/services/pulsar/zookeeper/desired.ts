@@ -21,6 +21,7 @@ import { stageOf } from '../java/desired-stage.ts';
 import { decideSlotData } from './desired-data.ts';
 import { renderFiles } from './desired-files.ts';
 import { neededStages } from './desired-leaving.ts';
+import { repairWants } from './desired-repair.ts';
 import { replayWants } from './desired-snapshot.ts';
 import { startAsItStands, stopped, unitWant } from './desired-unit.ts';
 import { inForce, inQuorum } from './in-force.ts';
@@ -150,6 +151,8 @@ const withFounders = (input: Input, facts: Facts, observed: Observed, at: Known)
     return [...base, withoutServer(service, facts, first) ?? wait];
   }
   const known = inForce(service, facts, observed) ?? ensemble;
+  const repair = repairWants(service, facts, observed, known, places);
+  if (repair.length > 0) return repair;
   const peers = known.members.map(({ holder: { slot, address } }) => ({ slot, address }));
   const { memoryBytes } = facts.host;
   const files = renderFiles({ options: { ...options, ...observed.ports }, memoryBytes, peers });

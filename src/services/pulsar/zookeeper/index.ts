@@ -6,6 +6,7 @@ import { crashesOf } from '../../common/verdict-start.ts';
 import { check, cluster } from './check.ts';
 import { desired, render } from './desired.ts';
 import { mayLeave } from './desired-leaving.ts';
+import { launchCondition } from './launch.ts';
 import { publishServer } from './members.ts';
 import { observe } from './observe.ts';
 import type { Observed } from './observed.ts';
@@ -36,6 +37,7 @@ export const zookeeperProfile: Profile<ZookeeperOptions, Observed> = {
   check,
   cluster,
   data: {
+    launchCondition: ({ service }, facts, observed) => launchCondition(service, facts, observed),
     isDrained: ({ service }, facts, observed) => mayLeave(service, facts, observed),
   },
 };

@@ -119,6 +119,12 @@ export const slotsIn = (settings: string): readonly number[] =>
 export const wantedEnsemble = ({ members }: Ensemble): string =>
   ensembleText(Object.fromEntries(members.map(({ holder: h }) => [h.slot, h.address])));
 
+/** The holders whose servers report another list. They may not find the leader after an election. */
+export const outdatedIn = (ensemble: Ensemble): readonly SlotEntry[] =>
+  ensemble.members
+    .filter(({ report }) => report?.ensemble !== undefined && report.ensemble !== wantedEnsemble(ensemble))
+    .map(({ holder }) => holder);
+
 /** Whether every server is in the quorum and runs with the recorded server list. */
 export const isSettled = (ensemble: Ensemble): boolean => {
   const wanted = wantedEnsemble(ensemble);

@@ -5,6 +5,7 @@ import type { Files } from '../../../host/files/port.ts';
 import type { LineAnswer, Lines } from '../../../host/tcp/port.ts';
 import type { CallContext } from '../../../model/call.ts';
 import { lastKnown } from '../../../model/reading.ts';
+import { hasCrashed } from '../../../model/units.ts';
 import { markerName, parseMarker } from '../../common/marker.ts';
 import { attempt, listIf, missingOf, unitOf } from '../../common/observe.ts';
 import { isTorn } from '../torn.ts';
@@ -15,6 +16,7 @@ import {
   readMntr,
   readSrvr,
 } from './four-letter-commands.ts';
+import { observeLoadError } from './load-error.ts';
 import { reportedPorts, slotsIn } from './members.ts';
 import type { DataState, Observed } from './observed.ts';
 import type { ZookeeperOptions } from './options.ts';
@@ -135,5 +137,9 @@ export const observe = async (
     attempt(base.at, () => unitOf(ports.units, unitName, ctx)),
     sendCommands(input, base, listens, ports, ctx),
   ]);
-  return { missing, unit, data, ports: listens, ...replies };
+  const loadError =
+    (unit.kind === 'known' && hasCrashed(unit.value)) || replies.srvr.kind === 'not-serving'
+      ? await observeLoadError(ports, places, ctx).catch(() => undefined)
+      : undefined;
+  return { missing, unit, data, ports: listens, ...replies, ...(loadError && { loadError }) };
 };

@@ -34,6 +34,8 @@ export interface Observed {
   readonly missing: readonly string[];
   readonly unit: Reading<UnitState>;
   readonly data: Reading<DataState>;
+  /** The error with which the server has just failed to load its snapshots and logs. */
+  readonly loadError?: string;
   /** The ports that the server uses or will use. */
   readonly ports: Ports;
   readonly srvr: CommandReply<Srvr>;

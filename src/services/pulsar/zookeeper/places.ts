@@ -8,6 +8,9 @@ export const { unitName, unitPath, environmentPath } = unit;
 
 export const replayDropIn = `/run/systemd/system/${unitName}.d/replay.conf`;
 
+/** This file in the data directory says that damaged files are being moved aside. No server may start on the rest. */
+export const repairMark = 'repairing';
+
 export interface Places extends Distribution {
   readonly config: string;
   readonly data: string;

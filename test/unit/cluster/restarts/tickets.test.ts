@@ -246,3 +246,41 @@ it('reports which host has the ticket, and whether that host is healthy again', 
   expect(told(hears(2))).toBe('i-2 has it for db.service');
   expect(told(hears(2), [ticket(1, 3, 'done')])).toBeUndefined();
 });
+
+describe('an urgent restart', () => {
+  const zookeeper = 'zookeeper.service';
+  const own = { well: false, wants: [unit, zookeeper], urgentUnits: [zookeeper] };
+  const urgent = (number: number, host: number): Ticket => ({
+    ...ticket(number, host),
+    unit: zookeeper,
+    urgent: true,
+  });
+  const ailing = [...hears(2), answer(3, three, { governor: { ...well, well: false } })];
+
+  it('waits neither for the interval, nor for other services, nor for their ticket', () => {
+    const { entry } = decideTicket(view({ own, peers: ailing, roles: read([ticket(1, 3)]) }), undefined);
+    expect(decodeRecord(entry ? [entry] : []).tickets).toEqual([urgent(2, 1)]);
+    const roles = read([ticket(1, 3), urgent(2, 1)]);
+    expect([...decideTicket(view({ own, peers: ailing, roles }), undefined).grants]).toEqual([zookeeper]);
+  });
+
+  it.each([urgent(1, 2), { ...ticket(1, 2), unit: zookeeper }])(
+    'waits for a ticket of its unit: %j',
+    (open) => {
+      expect(decideTicket(view({ own, roles: read([open]) }), quiet)).toEqual({ grants: new Set() });
+    },
+  );
+
+  it('is over once its own service is healthy', () => {
+    const keyWith = (...wellUnits: string[]) =>
+      keyOf(view({ own: { well: false, wants: [unit], wellUnits }, roles: read([urgent(1, 1)]) }));
+    expect([keyWith(unit), keyWith(zookeeper)]).toEqual([undefined, 'ticket-done/1']);
+  });
+
+  it('keeps others from taking a turn, and from using one', () => {
+    const peers = [...hears(2), answer(3, three, { governor: { ...well, urgent: true } })];
+    expect(keyOf(view({ peers }))).toBeUndefined();
+    expect(keyOf(view({ peers, roles: read([ticket(1, 1)]) }))).toBe('ticket-done/1');
+    expect(decideTicket(view({ roles: read([ticket(1, 1), urgent(2, 3)]) }), quiet).grants.size).toBe(0);
+  });
+});

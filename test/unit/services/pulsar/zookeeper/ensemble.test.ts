@@ -42,6 +42,18 @@ describe('an ensemble', () => {
     for (const { number, last } of world.hosts) if (number !== 2) expect(last?.converged).toBe(true);
   });
 
+  it('loads a new address everywhere within one restart interval, and holds the launch hook until then', async () => {
+    const world = await formed();
+    world.lose(2);
+    const heir = world.add(4);
+    const awaited = () => heir.last && heir.service.launchCondition?.(heir.last.facts)?.for;
+    await world.untilRestart();
+    expect(awaited()).toContain('i-1 (10.0.0.1, slot 1)');
+    await world.rounds(5);
+    expect(world.restarted).toEqual([3, 1]);
+    expect(awaited()).toBeUndefined();
+  });
+
   it('grows to five by one server after the other, and restarts nobody while a new one is on its way', async () => {
     const world = await formed();
     for (const number of [4, 5]) world.add(number, 5);
