@@ -10,10 +10,16 @@ const signatureOf = (key: KeyObject, bytes: Buffer): Buffer =>
     ? sign('sha256', bytes, key)
     : Buffer.from(p256.sign(bytes, Buffer.from(key.export({ format: 'jwk' }).d ?? '', 'base64url')));
 
-/** A JSON Web Token (RFC 7519) for a role; with HS256 unless the key is a private one. It does not expire, and names its key. */
-export const tokenFor = (key: Secret, role: string): Secret => {
+/**
+ * A JSON Web Token (RFC 7519) for a role; with HS256 unless the key is a private one. It names its key. `expires`: seconds since the
+ * Unix epoch; absent: never.
+ */
+export const tokenFor = (key: Secret, role: string, expires?: number): Secret => {
   const half = publicTokenKey(key);
-  const claim = [{ alg: half?.algorithm ?? 'HS256', kid: half?.id ?? idOf(key) }, { sub: role }]
+  const claim = [
+    { alg: half?.algorithm ?? 'HS256', kid: half?.id ?? idOf(key) },
+    { sub: role, exp: expires },
+  ]
     .map((part) => Buffer.from(JSON.stringify(part)).toString('base64url'))
     .join('.');
   const signer = half && signingKeyIn(key);

@@ -22,7 +22,7 @@ const forTls = async (
   return await materialFrom({ certificates, secretKey: 'pulsar-tls', server }, seen, files);
 };
 
-const tokenKeyOf = (seed: Secret): TokenKey => {
+export const tokenKeyOf = (seed: Secret): TokenKey => {
   const half = publicTokenKey(seed);
   if (half !== undefined) return half;
   // With a public key as the shared secret, anybody could sign.
