@@ -111,6 +111,12 @@ const observeAndWrap = async <O extends Securable>(
   return { security, given, local, cluster: evaluateCertificates(service, goal, base, local) };
 };
 
+/** The arguments of a check, with the connections and the token that the service's clients need. */
+export const securedArguments = async <O extends Securable>(
+  layout: SecuredLayout<O>,
+  asked: Parameters<Check<O>>,
+): Promise<Parameters<Check<O>>> => (await observeAndWrap(layout, asked, true))?.given ?? asked;
+
 const checking =
   <O extends Securable>(layout: SecuredLayout<O>, check: Check<O>, scope: 'local' | 'cluster'): Check<O> =>
   async (...asked) => {
