@@ -43,6 +43,8 @@ export interface PlannedStage {
   readonly timeoutMs: number;
   /** Set when the stage does not run at all; the reason. */
   readonly skip?: string;
+  /** `skip` names changes that come later. */
+  readonly deferred?: true;
   readonly steps: readonly Step[];
   readonly skips: readonly Skip[];
   /** What is postponed and why, such as a held restart. It does not stop the stage. */

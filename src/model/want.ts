@@ -197,7 +197,8 @@ export interface DesiredStage {
   readonly withoutBackoff?: true;
   /** The timeout for all `local` waits of the stage together, ms. */
   readonly timeoutMs: number;
-  readonly shouldRun: { readonly run: boolean; readonly because: string };
+  /** `deferred`: it has changes for later. A plan shows them, and nothing waits for them. */
+  readonly shouldRun: { readonly run: boolean; readonly because: string; readonly deferred?: true };
   /** The missing prerequisites of the first step. If there are any, the stage fails with this list. */
   readonly prerequisites: readonly {
     readonly missing: string;

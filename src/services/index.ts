@@ -17,6 +17,7 @@ import { versioned } from './pulsar/java/versioned.ts';
 import { pulsarProxyProfile } from './pulsar/proxy/index.ts';
 import { placesOf as proxyPlaces, unitName as proxyUnit } from './pulsar/proxy/places.ts';
 import { secured } from './pulsar/security/secured.ts';
+import { withTenants } from './pulsar/tenants/index.ts';
 import { zookeeperProfile } from './pulsar/zookeeper/index.ts';
 import { placesOf as zookeeperPlaces, unitName as zookeeperUnit } from './pulsar/zookeeper/places.ts';
 import { routerProfile } from './router/index.ts';
@@ -46,7 +47,7 @@ export const profiles: readonly AnyProfile[] = [
   ),
   binder(
     versioned(
-      secured(withMetadataRules(brokerProfile, metadata.broker), {
+      secured(withMetadataRules(withTenants(brokerProfile), metadata.broker), {
         homeOf: brokerPlaces,
         plainPorts: ({ port, web_port }) => [port, web_port],
       }),

@@ -66,7 +66,8 @@ const planWithPrevious = (base: Omit<PlanContext, 'steps'>, at: Instant): Planne
 /** Plans the stage. Adds a second stage that reports its settings if they were refused or rejected. */
 export const planStage = (base: Omit<PlanContext, 'steps'>, at: Instant): readonly PlannedStage[] => {
   const { stage } = base;
-  if (!stage.shouldRun.run) return [{ ...emptyStage(stage), skip: stage.shouldRun.because }];
+  const { run, because, deferred } = stage.shouldRun;
+  if (!run) return [{ ...emptyStage(stage), skip: because, ...(deferred && { deferred }) }];
   const missing = unmet(stage);
   if (missing !== undefined) return [{ ...emptyStage(stage), stop: missing }];
   const finding = findingOf(base);

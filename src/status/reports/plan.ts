@@ -46,7 +46,7 @@ const stageReport = (stage: PlannedStage): StageReport => ({
 /** Shows file contents only in redacted diffs, and secrets only by name. */
 export const planReport = (plan: Plan): PlanReport => ({
   schema: 'hostkeel/plan/1',
-  empty: isEmpty(plan),
+  empty: isEmpty(plan) && !plan.stages.some(({ deferred }) => deferred),
   stages: plan.stages.map(stageReport),
 });
 

@@ -12,14 +12,17 @@ import { deriveSecret, type SecretBundle } from '../../../model/secret.ts';
 import { passwordTag } from '../../../tls/keys.ts';
 import type { Difference } from './difference.ts';
 
-export const declaredReport = declareReport('A database with declared users', {
-  declared: z
-    .record(z.string(), z.string())
-    .nullable()
-    .describe(
-      'an id of each declaration, by `user/NAME` or `database/NAME`; null while it cannot read the secret',
-    ),
-});
+export const declaredReport = declareReport(
+  'A database with declared users, or a broker with declared tenants',
+  {
+    declared: z
+      .record(z.string(), z.string())
+      .nullable()
+      .describe(
+        'an id of each declaration, by `user/NAME`, `database/NAME`, `tenant/NAME` or `namespace/TENANT/NAME`; null while it cannot read the secret',
+      ),
+  },
+);
 
 export type Versions = { readonly [subject: string]: string } | null;
 

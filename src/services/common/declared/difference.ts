@@ -3,7 +3,7 @@ import type { RefuseWant } from '../../../model/want.ts';
 import { refuse } from '../wants.ts';
 
 export interface Difference {
-  /** `user/NAME` or `database/NAME`. */
+  /** Such as `user/NAME` or `namespace/TENANT/NAME`. */
   readonly subject: string;
   readonly because: string;
   /** It alters what exists. */

@@ -1,4 +1,4 @@
-/** One optional stage for each database or user that differs, so that a refused one holds up no other. Pure. */
+/** One optional stage for each declaration that differs, so that a refused one holds up no other. Pure. */
 import type { Facts } from '../../../model/facts.ts';
 import type { DesiredStage, Want } from '../../../model/want.ts';
 import { missingKeys } from '../desired-secret.ts';

@@ -13,7 +13,7 @@ const say = defineCheck(
 
 const shown = 5;
 
-const some = (texts: readonly string[]): string =>
+export const some = (texts: readonly string[]): string =>
   `${texts.slice(0, shown).join('; ')}${texts.length > shown ? `; and ${texts.length - shown} more` : ''}`;
 
 /** A change that waits only warns: a rollout of the configuration that stops at an unhealthy host would never end. */

@@ -1,0 +1,61 @@
+/** The stages that change the declared tenants and namespaces, through this host's broker. Pure. */
+import type { Facts } from '../../../model/facts.ts';
+import type { DesiredStage, Want } from '../../../model/want.ts';
+import { differenceStages } from '../../common/declared/stages.ts';
+import { some } from '../../common/declared/verdict.ts';
+import { sideStage } from '../../common/desired-stage.ts';
+import { metadataOf, type Observed } from '../broker/observed.ts';
+import { clusterOf } from '../broker/options.ts';
+import { changesWithObjections } from './agreement.ts';
+import type { Change } from './changes.ts';
+import type { Input } from './options.ts';
+import type { Stored } from './policies.ts';
+
+const timeoutMs = 15_000;
+
+const wantsOf = (service: string, admin: NonNullable<Observed['admin']>, { subject, calls }: Change) =>
+  calls.map(
+    ({ method, path, body, because }): Want => ({
+      kind: 'do',
+      step: {
+        id: `${service}/${subject}/api.call/${path}`,
+        kind: 'api.call',
+        method,
+        ...admin,
+        url: `${admin.url}${path}`,
+        headers: { 'content-type': 'application/json' },
+        body: JSON.stringify(body),
+        timeoutMs,
+        // Another host was first.
+        accept: method === 'PUT' ? [{ status: 409, bodyIncludes: '' }] : [],
+        logged: true,
+        because,
+      },
+    }),
+  );
+
+/** Lets a plan show the changes that this pass leaves out. It is no wait, which would hold up the rollout that ends it. */
+const laterStages = (service: string, later: readonly Change[]): readonly DesiredStage[] => {
+  if (later.length === 0) return [];
+  const because = some(later.map((one) => `${one.because} (waits: ${one.objection ?? 'others come first'})`));
+  const stage = sideStage({ service, name: `${service}/tenants`, timeoutMs }, []);
+  return [{ ...stage, shouldRun: { run: false, because, deferred: true } }];
+};
+
+export const tenantStages = (
+  input: Input,
+  facts: Facts,
+  { admin, version, zookeeper }: Observed,
+  stored: Stored,
+): readonly DesiredStage[] => {
+  const [{ service }, metadata] = [input, metadataOf(zookeeper, clusterOf(input))];
+  if (admin === undefined || version.kind === 'unknown' || !metadata?.initialised) return [];
+  const changes = changesWithObjections(input, facts, metadata.brokers, stored);
+  // Stages that have failed go last. A tenant's namespaces would then overtake it, and fail too.
+  const isBehind = ({ needs }: Change): boolean =>
+    needs !== undefined && (facts.state.stages[`${service}/${needs}`]?.failures ?? 0) > 0;
+  const ready = changes.filter((one) => !isBehind(one));
+  const stages = differenceStages(service, facts, ready, (one) => wantsOf(service, admin, one));
+  const later = changes.filter(({ subject }) => !stages.some(({ name }) => name === `${service}/${subject}`));
+  return [...stages, ...laterStages(service, later)];
+};

@@ -1,0 +1,68 @@
+/** The broker's checks `declared` and `retention`. Pure. */
+import type { BaseFacts } from '../../../engine/profile/profile.ts';
+import { docPage } from '../../../model/remedies.ts';
+import { type CheckVerdict, defineCheck } from '../../common/check-verdict.ts';
+import { notSeen, some, verdictOn } from '../../common/declared/verdict.ts';
+import type { Settings } from '../../common/options.ts';
+import { changesWithObjections } from './agreement.ts';
+import { type Input, namespacesOf, systemTenants } from './options.ts';
+import { keepsNothing, policiesSchema, type Stored } from './policies.ts';
+
+export interface Found {
+  /** All namespaces, and the declared tenants. Undefined if ZooKeeper does not answer. */
+  readonly stored: Stored | undefined;
+  /** The namespaces that have had a topic. */
+  readonly used: readonly string[];
+  readonly brokers: readonly string[];
+  /** The brokers' settings. */
+  readonly settings: Settings;
+}
+
+const declaredVerdict = (input: Input, base: BaseFacts, { stored, brokers }: Found): CheckVerdict => {
+  const changes = stored && changesWithObjections(input, base, brokers, stored);
+  return {
+    ...(changes === undefined
+      ? notSeen('ZooKeeper does not answer')
+      : verdictOn({ isWritable: true, changes, keyless: [], waiting: [] })),
+    expected: 'tenants and namespaces as declared',
+    doesNotProve: 'that no topic has policies or grants of its own',
+  };
+};
+
+const say = defineCheck(
+  'retention',
+  'self',
+  'namespaces keep messages that have no subscription',
+  'that no topic has a retention of its own',
+);
+
+const retentionOnly = policiesSchema.pick({ retention_policies: true });
+
+/** It always passes, because keeping nothing is Pulsar's default. It warns where that matters, and nobody has chosen it. */
+const retentionVerdict = ({ options }: Input, stored: Stored, { used, settings }: Found): CheckVerdict => {
+  const preset = {
+    retentionTimeInMinutes: Number(settings['defaultRetentionTimeInMinutes'] ?? 0),
+    retentionSizeInMB: Number(settings['defaultRetentionSizeInMB'] ?? 0),
+  };
+  const without = [...stored].flatMap(([name, json]) => {
+    const [tenant = '', namespace] = name.split('/');
+    if (namespace === undefined || systemTenants.includes(tenant)) return [];
+    const own = retentionOnly.safeParse(json).data?.retention_policies;
+    return keepsNothing(own ?? preset) ? [{ name, isChosen: Boolean(own) }] : [];
+  });
+  if (without.length === 0) return say('pass', 'each namespace has a retention', 'ZooKeeper was asked');
+  const sentence = (all: typeof without): string =>
+    `no message is kept without a subscription in ${some(all.map(({ name }) => name))}`;
+  const inUse = new Set([...used, ...namespacesOf(options.tenants).map(({ name }) => name)]);
+  const exposed = without.filter(({ name, isChosen }) => !isChosen && inUse.has(name));
+  const remedy = `declare a retention in the broker's option tenants, or retention: none (${docPage('pulsar/tenants')})`;
+  return {
+    ...say('pass', sentence(without), 'without a retention, Pulsar keeps only what a subscription awaits'),
+    ...(exposed.length > 0 && { warning: { kind: 'limits', because: sentence(exposed), remedy } }),
+  };
+};
+
+export const evaluateTenants = (input: Input, base: BaseFacts, found: Found): readonly CheckVerdict[] => [
+  ...(input.options.tenants === undefined ? [] : [declaredVerdict(input, base, found)]),
+  ...(found.stored === undefined ? [] : [retentionVerdict(input, found.stored, found)]),
+];
