@@ -3,6 +3,9 @@
 /** Is accepted besides `key` while that is rotated. */
 export const otherOf = (key: string): string => `${key}-other`;
 
+/** Names the last step of the rotation of `key`. */
+export const markerOf = (key: string): string => `${key}-rotation`;
+
 export const backupKey = 'backup-encryption';
 
 /** The name of the nth newest key that backups were encrypted with before, from 1. */

@@ -76,6 +76,7 @@ export const table: readonly CommandEntry[] = [
     portable: { option: 'home' },
     load: () => import('./authority.ts'),
   },
+  { name: 'token', summary: "issue an application's token for Pulsar", load: () => import('./token.ts') },
   {
     name: 'explain',
     summary: 'show why each stage is in its current state',

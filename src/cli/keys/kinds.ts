@@ -55,7 +55,7 @@ const kinds: { readonly [key: string]: KeyKind } = {
   'pulsar-tokens': {
     restarts: 'Pulsar',
     bytes: 32,
-    task: 'give clients tokens that are signed with "pulsar-tokens-other"',
+    task: 'give clients new tokens: agent token ROLE signs them with "pulsar-tokens-other"',
   },
 };
 

@@ -5,7 +5,7 @@
 import { reveal } from '../../host/reveal.ts';
 import { isFields } from '../../lib/json.ts';
 import { OperatorError } from '../../model/errors.ts';
-import { backupKey, formerBackupKey, formerBackupKeys, otherOf } from '../../model/key-names.ts';
+import { backupKey, formerBackupKey, formerBackupKeys, markerOf, otherOf } from '../../model/key-names.ts';
 import { strongValue } from '../../model/key-strength.ts';
 import { docPage } from '../../model/remedies.ts';
 import { deriveSecret, keepOne, Secret, type SecretBundle } from '../../model/secret.ts';
@@ -16,8 +16,6 @@ import { type KeyKind, newValue } from './kinds.ts';
 export type Step = 'add' | 'swap' | 'remove';
 
 type Entries = { readonly [key: string]: unknown };
-
-const markerOf = (key: string): string => `${key}-rotation`;
 
 export const bundleOf = (text: Secret, key: string): SecretBundle =>
   parseBundle(reveal([text]), text.name, text.version, [key]);

@@ -16,7 +16,7 @@ const allowed = {
     'status --watch, failovers, events, logs -f, backup list, keys status, drill, switchover, report --print, authority',
   'root peer':
     'pause, restart db, rebuild --yes, backup now, backup verify, drill --live --yes, rewind --to latest --yes, cutover --yes, restore --table a.b',
-  root: 'restore --into /x, restore --table a.b --scratch /x, backup now --unencrypted, rebuild --yes --discard, rebuild --forget, upgrade --yes, promote --yes, remove db --yes, switchover --yes, record-command 0 keys, report --print --output /x',
+  root: 'token orders, restore --into /x, restore --table a.b --scratch /x, backup now --unencrypted, rebuild --yes --discard, rebuild --forget, upgrade --yes, promote --yes, remove db --yes, switchover --yes, record-command 0 keys, report --print --output /x',
   '': 'sql, run, fleet status, remote root x, backup open /x, backup now --due, restore --join --into /x, keys rotate peer, keys status --via x, report, status --config /x, status --root /x, logs --home /x, status --host x, status --group x, doctor --fleet',
 };
 
