@@ -52,6 +52,7 @@ export interface Commands {
   'group.synthetic': { takes: { name: string; size: number }; gives: readonly string[] };
   'instance.forget': { takes: { instance: string }; gives: null };
   'instance.zone': { takes: { instance: string; zone: string }; gives: null };
+  'instance.zone.show': { takes: { instance: string }; gives: string | null };
   'account.set': { takes: Account; gives: null };
   'page.size': { takes: { action: string; size?: number }; gives: null };
   'identity.set': { takes: InstanceIdentity; gives: null };

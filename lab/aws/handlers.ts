@@ -56,6 +56,7 @@ const overlaying = ({ door: { state }, identities }: Emulator) =>
       return key;
     },
     'instance.forget': ({ instance }) => nothing(() => state.forgotten.add(instance))(),
+    'instance.zone.show': ({ instance }) => state.zones.get(instance) ?? null,
     'instance.zone': ({ instance, zone }) =>
       nothing(() => {
         state.zones.set(instance, zone);

@@ -240,6 +240,8 @@ export interface World {
   /** Replaces the instance's Spot notice and scheduled events. */
   announce(instance: string, announced: Announced): Promise<void>;
   setZone(instance: string, zone: string): Promise<void>;
+  /** The one that `setZone` gave it. */
+  zoneOf(instance: string): Promise<string | undefined>;
   setAccount(account: Account): Promise<void>;
   /** As a group does with an instance that it scales in. */
   removeTags(instance: string): Promise<void>;

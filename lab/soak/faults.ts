@@ -19,7 +19,7 @@ import { optionsOf, sharedUsage, untilClusterReady, yamlOf } from './options.ts'
 import { backUp, backupTarget, checkRestores, withBackups } from './restored-ledger.ts';
 import { standingTroubles } from './standing-troubles.ts';
 
-const usage = `usage: npm run soak -- faults [--count N] [--minutes N] [--only TEXT] [--standing TEXT|any] [--hosts N] ${sharedUsage}`;
+const usage = `usage: npm run soak -- faults [--count N] [--minutes N] [--only TEXT] [--standing TEXT|any] [--hosts N] ${sharedUsage}, or faults --server pulsar`;
 
 const spread = (title: string, rounds: readonly Round[]): string => {
   const gaps = rounds.map(({ gapMs }) => gapMs / 1_000).toSorted((a, b) => a - b);

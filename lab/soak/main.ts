@@ -9,6 +9,7 @@ import { playFaults } from './faults.ts';
 import { playFuzz } from './fuzz.ts';
 import { playOrders } from './orders.ts';
 import { playPressure } from './pressure.ts';
+import { isForPulsar, playPulsarFaults } from './pulsar.ts';
 import { replaceAll } from './replace.ts';
 import { playRestores } from './restores.ts';
 import { playSettings } from './settings.ts';
@@ -16,7 +17,7 @@ import { playSettings } from './settings.ts';
 const [command = '', ...rest] = process.argv.slice(2);
 const named = new Map([
   ['replace', replaceAll],
-  ['faults', playFaults],
+  ['faults', isForPulsar(rest) ? playPulsarFaults : playFaults],
   ['pressure', playPressure],
   ['restores', (args: readonly string[]) => playRestores(playHistory, args)],
   ['tables', (args: readonly string[]) => playRestores(playTables, args)],

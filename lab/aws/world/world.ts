@@ -31,6 +31,7 @@ type Overlays = Pick<
   | 'showTags'
   | 'announce'
   | 'setZone'
+  | 'zoneOf'
   | 'setAccount'
   | 'become'
   | 'syntheticGroup'
@@ -53,6 +54,7 @@ const overlaysOf = (control: Control): Overlays => ({
   announce: async (instance, announced) =>
     void (await control.send('identity.change', { instance, announced })),
   setZone: async (instance, zone) => void (await control.send('instance.zone', { instance, zone })),
+  zoneOf: async (instance) => (await control.send('instance.zone.show', { instance })) ?? undefined,
   setAccount: async (account) => void (await control.send('account.set', account)),
   become: async (instance) => void (await control.send('identity.become', { instance })),
   syntheticGroup: (spec) => control.send('group.synthetic', spec),
