@@ -54,7 +54,7 @@ timing: { cycle: 6s, discovery: 10s, restart_interval: 5s }
 services:
   zookeeper:
     profile: zookeeper
-    options: { heap: 64MiB }
+    options: { heap: 64MiB, tls: off }
   bookkeeper:
     profile: bookkeeper
     options:

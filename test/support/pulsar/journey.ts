@@ -37,7 +37,8 @@ export const yamlOf = (wanted: Wanted): string => {
   file.cluster.settle = '2s';
   file.timing = { cycle: '5s', forming_cycle: '2s', discovery: '10s', restart_interval: '1s' };
   for (const { options } of [zookeeper, bookkeeper, broker]) options.version = version;
-  for (const { options } of tlsOfBrokersOnly ? [broker] : [zookeeper, bookkeeper, broker]) options.tls = tls;
+  for (const { options } of tlsOfBrokersOnly ? [broker] : [zookeeper, bookkeeper, broker])
+    options.tls = tls ?? 'off';
   bookkeeper.options.racks = 'zone';
   broker.stage = brokerStage;
   broker.options.tokens = tokens;
