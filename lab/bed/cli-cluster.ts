@@ -9,9 +9,12 @@ export { agentYamlFor, layCluster, withPostgresql } from '../cluster/cluster.ts'
 export { attachDataDisks } from '../cluster/data-disks.ts';
 export { installingImage } from '../cluster/images.ts';
 export { startAsOperator } from '../cluster/operator.ts';
+export { laySuccessor } from '../cluster/successor.ts';
+export { clientHints, layPulsarBed } from '../pulsar/bed.ts';
+export { formPulsar, narrator } from '../pulsar/waits.ts';
 
-/** Powers the cluster on and shows what its agents say; answers the ms until it was formed. */
-export const formInSight = async (cluster: Cluster): Promise<number> => {
+/** Powers the cluster on and shows what its agents say, until it has formed. */
+export const formInSight = async (cluster: Cluster): Promise<void> => {
   const { stdout } = process;
   const terminal = {
     isTTY: stdout.isTTY === true,
@@ -20,9 +23,8 @@ export const formInSight = async (cluster: Cluster): Promise<number> => {
   };
   const names = new Map(cluster.hosts.map((host) => [host.instanceId ?? '', host.name]));
   const live = new Live(terminal, names, styled(terminal.isTTY));
-  const { converged } = await form(cluster.hosts, {
+  await form(cluster.hosts, {
     signal: new AbortController().signal,
     onLook: (views, elapsedMs) => live.show(views, elapsedMs),
   });
-  return converged;
 };

@@ -4,10 +4,11 @@ import { once } from 'node:events';
 import { attachBed } from './bed.ts';
 import { cleanCache } from './clean.ts';
 import { fault, faults, mend } from './cli-faults.ts';
-import { showHosts, up } from './cli-up.ts';
+import { hints, showHosts, up } from './cli-up.ts';
 import { parse, UsageError } from './cli-usage.ts';
 import { readRecord, recordedBeds } from './record.ts';
 import { alone, sweepBed, sweepLeftovers } from './sweep.ts';
+import type { Bed } from './types.ts';
 
 interface Command {
   readonly usage: string;
@@ -40,18 +41,39 @@ const exec = async (args: readonly string[]): Promise<number> => {
   return exitOf(child);
 };
 
-/** Only a --name that stands first is the bed's. */
-const agent = async (args: readonly string[]): Promise<number> => {
-  const own = args[0] === '--name' ? 2 : 0;
-  const bed = attachBed(parse('agent', args.slice(0, own), {}, 0).values.name);
-  const { attachAwsIn, startAsOperator } = await import('./cli-cluster.ts');
-  const aws = await attachAwsIn(bed).catch((cause: unknown) => {
+const awsOf = async (bed: Bed) => {
+  const { attachAwsIn } = await import('./cli-cluster.ts');
+  return attachAwsIn(bed).catch((cause: unknown) => {
     throw new Error(`bed ${bed.name} has no AWS. Remedy: make one with npm run bed -- up --cluster`, {
       cause,
     });
   });
+};
+
+/** Only a --name that stands first is the bed's. */
+const agent = async (args: readonly string[]): Promise<number> => {
+  const own = args[0] === '--name' ? 2 : 0;
+  const bed = attachBed(parse('agent', args.slice(0, own), {}, 0).values.name);
+  const { startAsOperator } = await import('./cli-cluster.ts');
+  const aws = await awsOf(bed);
   const shell = { inherit: true, env: terminal(), cwd: process.env['INIT_CWD'] ?? process.cwd() };
   return exitOf(await startAsOperator({ bed, aws }, args.slice(own), shell));
+};
+
+const replace = async (args: readonly string[]): Promise<number> => {
+  const { values, positionals } = parse('replace', args, { 'same-address': { type: 'boolean' } }, 1);
+  const [name] = positionals;
+  if (name === undefined) throw new UsageError('replace needs a host: npm run bed -- replace orders-1');
+  const bed = attachBed(values.name);
+  const [lost, aws] = [bed.host(name), await awsOf(bed)];
+  const { laySuccessor } = await import('./cli-cluster.ts');
+  await lost.pullPlug();
+  await bed.heal(name);
+  const host = await laySuccessor({ bed, aws }, lost, values['same-address'] ? lost.address : undefined);
+  await host.boot();
+  console.log(`${name} is terminated, and ${host.name} has booted at ${host.address} with blank disks`);
+  console.log(hints(bed.name, `${host.name} -- agent status --watch`));
+  return 0;
 };
 
 const logs = async (args: readonly string[]): Promise<number> => {
@@ -98,9 +120,10 @@ const clean = async (args: readonly string[]): Promise<number> => {
 
 export const commands: Readonly<Record<string, Command>> = {
   up: {
-    usage: 'up [--hosts N] [--memory MiB] [--image base|mariadb | --cluster [--server mariadb|postgresql]]',
+    usage:
+      'up [--hosts N] [--memory MiB] [--image base|mariadb | --cluster [--server mariadb|postgresql|pulsar]]',
     about:
-      'boot a bed and leave it running (default 3 hosts, 1024 MiB, mariadb): blank, or a formed cluster with AWS',
+      'boot a bed and leave it running (default 3 hosts, 1024 MiB or 2048 for pulsar, mariadb): blank, or a formed cluster with AWS',
     run: up,
   },
   exec: { usage: 'exec HOST [-- COMMAND …]', about: 'run a command in a host, or a shell', run: exec },
@@ -116,6 +139,11 @@ export const commands: Readonly<Record<string, Command>> = {
     run: fault,
   },
   mend: { usage: 'mend HOST', about: "end the host's faults, and boot it if it is off", run: mend },
+  replace: {
+    usage: 'replace HOST [--same-address]',
+    about: "terminate a cluster's host, and boot a blank one in its place",
+    run: replace,
+  },
   list: { usage: 'list', about: 'list all beds of this machine and their hosts', run: list },
   down: { usage: 'down', about: 'remove the bed, and the leftovers of killed runs', run: down },
   clean: {
@@ -134,5 +162,6 @@ export const help = (): string =>
     ...Object.entries(faults).map(([name, { about }]) => `  ${name.padEnd(10)} ${about}`),
     '',
     "A cluster's hosts have a disk for the data, one for /var/lib/hostkeel, and one for the rest. --disk defaults to the data's.",
+    "Pulsar's data has three: /ledgers, which is the default, /journal and /var/lib/zookeeper.",
     `Images are built once under .cache/ (or HOSTKEEL_CACHE). Needs root and Debian 12 or 13; missing packages are installed.`,
   ].join('\n');

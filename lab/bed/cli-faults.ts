@@ -55,11 +55,12 @@ export const faults: Readonly<Record<string, Fault>> = {
   },
 };
 
-/** The data's disk is the last by its path. */
+/** The data's disk is a bookie's for ledgers, or else the last by its path. */
 const diskOf = (host: Host, path: string | undefined): Disk => {
   if (path !== undefined && !path.startsWith('/'))
     throw new UsageError(`--disk ${path}: give a path of the host, such as /var/lib/hostkeel`);
-  return host.disk(path ?? host.disks().at(-1)?.path ?? '/');
+  const paths = host.disks().map((disk) => disk.path);
+  return host.disk(path ?? paths.find((one) => one === '/ledgers') ?? paths.at(-1) ?? '/');
 };
 
 export const fault = async (args: readonly string[]): Promise<number> => {

@@ -51,11 +51,14 @@ const upBlank = async ({ name, hosts, memoryMb }: UpOptions, imageName: string):
 /** Even ones are refused by the agent, and one alone is no cluster to look at. */
 const clusterSizes = [3, 5, 7];
 
-const upCluster = async ({ name, hosts, memoryMb }: UpOptions, server: string): Promise<number> => {
-  if (server !== 'mariadb' && server !== 'postgresql')
-    throw new UsageError(`--server ${server}: there are mariadb and postgresql`);
-  if (!clusterSizes.includes(hosts))
-    throw new UsageError(`--cluster --hosts ${hosts}: a cluster has ${clusterSizes.join(', ')} hosts`);
+interface Laid {
+  readonly bed: Bed;
+  form(): Promise<unknown>;
+  /** What follows "with an emulated AWS". */
+  readonly more: string;
+}
+
+const layDatabase = async ({ name, hosts, memoryMb }: UpOptions, server: string): Promise<Laid> => {
   const { attachDataDisks, formInSight, layCluster, agentYamlFor, installingImage, withPostgresql } =
     await import('./cli-cluster.ts');
   const cluster = await layCluster({
@@ -65,13 +68,39 @@ const upCluster = async ({ name, hosts, memoryMb }: UpOptions, server: string): 
       : { yaml: agentYamlFor(hosts), image: await installingImage(undefined, ['nftables']) }),
   });
   for (const host of cluster.hosts) await attachDataDisks(host);
-  const look = hints(name, `${cluster.hosts[0]?.name ?? ''} -- agent status`);
+  const orchestrator = process.env['ORCHESTRATOR_BIN'] || 'a stand-in for Orchestrator';
+  return {
+    bed: cluster.bed,
+    form: () => formInSight(cluster),
+    more: server === 'postgresql' ? '' : ` and ${orchestrator}`,
+  };
+};
+
+const layPulsar = async ({ name, hosts, memoryMb }: UpOptions): Promise<Laid> => {
+  const { clientHints, formPulsar, layPulsarBed, narrator } = await import('./cli-cluster.ts');
+  const pulsar = await layPulsarBed({ name, size: hosts, memoryMb, secure: true, detached: true });
+  return {
+    bed: pulsar.cluster.bed,
+    form: () => formPulsar(pulsar, { onStatus: narrator(console.log) }),
+    more: `, TLS and tokens\n${clientHints(pulsar)}`,
+  };
+};
+
+const upCluster = async (options: UpOptions, server: string): Promise<number> => {
+  const { name, hosts } = options;
+  if (!['mariadb', 'postgresql', 'pulsar'].includes(server))
+    throw new UsageError(`--server ${server}: there are mariadb, postgresql and pulsar`);
+  if (!clusterSizes.includes(hosts))
+    throw new UsageError(`--cluster --hosts ${hosts}: a cluster has ${clusterSizes.join(', ')} hosts`);
+  const { bed, form, more } = await (server === 'pulsar' ? layPulsar(options) : layDatabase(options, server));
+  const look = hints(name, `${bed.hosts[0]?.name ?? ''} -- agent status`);
   try {
-    const ms = await formInSight(cluster);
-    const orchestrator = process.env['ORCHESTRATOR_BIN'] || 'a stand-in for Orchestrator';
-    const beside = server === 'postgresql' ? '' : ` and ${orchestrator}`;
-    console.log(showHosts(cluster.bed));
-    console.log(`formed in ${(ms / 1000).toFixed(1)} s, with an emulated AWS${beside}`);
+    const since = performance.now();
+    await form();
+    console.log(showHosts(bed));
+    console.log(
+      `formed in ${((performance.now() - since) / 1000).toFixed(1)} s, with an emulated AWS${more}`,
+    );
     console.log(look);
   } catch (error) {
     // Leave the hosts running for debugging.
@@ -88,7 +117,7 @@ export const up = async (args: readonly string[]): Promise<number> => {
     {
       hosts: { type: 'string', default: '3' },
       image: { type: 'string' },
-      memory: { type: 'string', default: '1024' },
+      memory: { type: 'string' },
       server: { type: 'string' },
       cluster: { type: 'boolean', default: false },
     },
@@ -97,7 +126,7 @@ export const up = async (args: readonly string[]): Promise<number> => {
   const options = {
     name: values.name,
     hosts: countOf(values.hosts, 'hosts'),
-    memoryMb: countOf(values.memory, 'memory'),
+    memoryMb: countOf(values.memory ?? (values.server === 'pulsar' ? '2048' : '1024'), 'memory'),
   };
   if (!values.cluster && values.server !== undefined) throw new UsageError('--server needs --cluster');
   if (!values.cluster) return upBlank(options, values.image ?? 'mariadb');

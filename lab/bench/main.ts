@@ -24,6 +24,7 @@ import { planning } from './parts/plan.ts';
 import { pooler } from './parts/pooler.ts';
 import { pools } from './parts/pools.ts';
 import { pulsar } from './parts/pulsar.ts';
+import { pulsarGaps } from './parts/pulsar-gaps.ts';
 import { pulsarStart } from './parts/pulsar-start.ts';
 import { relayLog } from './parts/relay-log.ts';
 import { router } from './parts/router.ts';
@@ -55,6 +56,7 @@ const parts: readonly Part[] = [
   journaling,
   pulsar,
   pulsarStart,
+  pulsarGaps,
   ...streaming,
   commits,
   relayLog,

@@ -1,15 +1,19 @@
-/** What the demo sets up and says for each database. */
+/** What the demo sets up and says for each server. */
+
+import { pulsarHome } from '../../test/support/pulsar/distribution.ts';
+import { pulsarImage } from '../../test/support/pulsar/hosts.ts';
 import type { Image } from '../bed/index.ts';
 import { postgresqlSecretName, secretName } from '../cluster/cluster.ts';
 import { clusterImage, type Installation, installingImage } from '../cluster/images.ts';
+import { pulsarSecretName } from '../pulsar/bed.ts';
 
 export interface Edition {
-  readonly server: Installation;
+  readonly server: Installation | 'pulsar';
   readonly image: () => Promise<Image>;
   readonly installed: string;
   readonly secret: string;
-  /** A command that shows a replica's source. */
-  readonly replication: string;
+  /** A command to try on a host. */
+  readonly example: string;
   /** What is real, and what is not. */
   readonly limits: string;
 }
@@ -23,7 +27,7 @@ export const mariadb: Edition = {
   image: () => installingImage(undefined, ['nftables']),
   installed: 'MariaDB, Orchestrator stand-in',
   secret: secretName,
-  replication: "mariadb -e 'SHOW SLAVE STATUS\\G'",
+  example: "mariadb -e 'SHOW SLAVE STATUS\\G'",
   limits: orchestrator
     ? `${real}, and ${orchestrator}.\nNot real: AWS is emulated.`
     : `${real}.
@@ -36,7 +40,20 @@ export const postgresql: Edition = {
   image: () => clusterImage(undefined, 'postgresql'),
   installed: 'PostgreSQL',
   secret: postgresqlSecretName,
-  replication: "agent sql -e 'SELECT status, sender_host FROM pg_stat_wal_receiver'",
+  example: "agent sql -e 'SELECT status, sender_host FROM pg_stat_wal_receiver'",
   limits: `Real here: Debian hosts with systemd, PostgreSQL 17, replication, the agent as it is installed.
 Not real: AWS is emulated.`,
+};
+
+export const pulsar: Edition = {
+  server: 'pulsar',
+  image: async () => {
+    await pulsarHome();
+    return pulsarImage();
+  },
+  installed: 'Java, Pulsar',
+  secret: pulsarSecretName,
+  example: 'agent check --cluster',
+  limits: `Real here: Debian hosts with systemd, ZooKeeper, BookKeeper, Pulsar and its client, the agent as it is installed.
+Not real: AWS is emulated. The servers are small, and the agents' timers short.`,
 };

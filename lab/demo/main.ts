@@ -1,13 +1,15 @@
 /** `npm run demo`: three blank hosts become a cluster before one's eyes; `-- failover` then takes its primary away. */
 import { parseArgs } from 'node:util';
 import { styled } from '../../src/lib/style.ts';
-import { alone, ensureBedTools, sweepBed } from '../bed/index.ts';
+import { alone, ensureBedTools, type Image, sweepBed } from '../bed/index.ts';
 import { readRecord } from '../bed/record.ts';
 import { type Cluster, layCluster } from '../cluster/cluster.ts';
-import { type Edition, mariadb, postgresql } from './editions.ts';
+import { clientHints, layPulsarBed } from '../pulsar/bed.ts';
+import { type Edition, mariadb, postgresql, pulsar } from './editions.ts';
 import { showFailover } from './failover.ts';
 import { exitOf, type Finding, summary } from './findings.ts';
 import { Interrupt } from './interrupt.ts';
+import { showPulsar } from './pulsar.ts';
 import { Live } from './screen.ts';
 import { form, type Moments } from './steps.ts';
 import {
@@ -21,13 +23,14 @@ import {
   type Tour,
 } from './tour.ts';
 
-const help = `npm run demo [-- failover | postgresql] [-- --keep] [-- --name BED]
+const help = `npm run demo [-- failover | postgresql | pulsar] [-- --keep] [-- --name BED]
 
 Boots three blank Debian hosts in a network of their own, with an emulated AWS beside them, and shows how their
 agents make a cluster of them. Needs root and Debian 12 or 13; missing packages are installed, images are built once.
 
   failover      then, while clients write, cut the primary's network and the next one's power, and count their rows
   postgresql    the same failovers with PostgreSQL instead of MariaDB and Orchestrator
+  pulsar        a Pulsar cluster: cut a host's power under producers and consumers, replace it, and count their messages
   --keep        leave the cluster running; npm run bed -- down removes it
   --name BED    the name of the test bed; default dev, as for npm run bed`;
 
@@ -43,7 +46,27 @@ const style = styled(process.stdout.isTTY === true && process.env['NO_COLOR'] ==
 const since = performance.now();
 const clock = (): string => `${((performance.now() - since) / 1000).toFixed(1)} s`;
 
-const setUp = async ({ name, keep, edition }: Options, interrupt: Interrupt): Promise<Cluster> => {
+/** Blank hosts, and what is shown with them. */
+interface Laid {
+  readonly cluster: Cluster;
+  show(tour: Tour): Promise<void>;
+}
+
+const lay = async ({ name, keep, failover, edition: { server } }: Options, image: Image): Promise<Laid> => {
+  if (server !== 'pulsar') {
+    const cluster = await layCluster({ name, image, server, detached: keep });
+    return { cluster, show: (tour) => showDatabase(tour, failover) };
+  }
+  const bed = await layPulsarBed({ name, secure: true, brokers: 2, detached: keep });
+  const show = async (tour: Tour): Promise<void> => {
+    await showPulsar(tour, bed);
+    if (keep) say(`\n${clientHints(bed)}`);
+  };
+  return { cluster: bed.cluster, show };
+};
+
+const setUp = async (options: Options, interrupt: Interrupt): Promise<Laid> => {
+  const { edition } = options;
   say(style.strong(`── setting up: Debian image, ${edition.installed}, the agent (each built once)`));
   const image = await interrupt.whileBuilding(async () => {
     await ensureBedTools();
@@ -51,11 +74,11 @@ const setUp = async ({ name, keep, edition }: Options, interrupt: Interrupt): Pr
   });
   interrupt.signal.throwIfAborted();
   say(`  images ready after ${clock()}`);
-  const cluster = await layCluster({ name, image, server: edition.server, detached: keep });
+  const laid = await lay(options, image);
   say(
     `  AWS emulator with group orders of three and secret ${edition.secret}, hosts laid out after ${clock()}`,
   );
-  return cluster;
+  return laid;
 };
 
 const namesOf = (cluster: Cluster): ReadonlyMap<string, string> =>
@@ -71,12 +94,19 @@ const lookAround = async (tour: Tour, moments: Moments): Promise<void> => {
   await showHealing(tour, moments);
 };
 
-const playDemo = async (
-  cluster: Cluster,
-  { failover }: Options,
-  signal: AbortSignal,
-  findings: Finding[],
-): Promise<void> => {
+const showDatabase = async (tour: Tour, failover: boolean): Promise<void> => {
+  const { cluster, names, live, signal } = tour;
+  say(`\n${style.strong('── power on; each line is the status that an agent reports')}`);
+  for (const [id, name] of names) say(`  ${name} is ${id}`);
+  const moments = await form(cluster.hosts, { signal, onLook: (views, ms) => live.show(views, ms) });
+  live.settle();
+  showRoles(tour, moments);
+  await showData(tour, moments);
+  await showStatus(tour);
+  await (failover ? showFailover(tour) : lookAround(tour, moments));
+};
+
+const playDemo = async ({ cluster, show }: Laid, signal: AbortSignal, findings: Finding[]): Promise<void> => {
   const names = namesOf(cluster);
   const { stdout } = process;
   const terminal = {
@@ -94,14 +124,7 @@ const playDemo = async (
     say,
     find: (finding) => void findings.push(finding),
   };
-  say(`\n${style.strong('── power on; each line is the status that an agent reports')}`);
-  for (const [id, name] of names) say(`  ${name} is ${id}`);
-  const moments = await form(cluster.hosts, { signal, onLook: (views, ms) => live.show(views, ms) });
-  live.settle();
-  showRoles(tour, moments);
-  await showData(tour, moments);
-  await showStatus(tour);
-  await (failover ? showFailover(tour) : lookAround(tour, moments));
+  await show(tour);
   const unknown = await cluster.aws.unknownActions();
   const found = unknown.length === 0 ? 'none unknown' : unknown.map((u) => u.action).join(', ');
   // Not last: the summary ends with what the act was about.
@@ -110,12 +133,13 @@ const playDemo = async (
 
 const around = ({ name, edition }: Options): string => {
   const option = name === 'dev' ? '' : ` --name ${name}`;
+  const [first, second, third] = readRecord(name)?.hosts.map((host) => host.name) ?? [];
   return `
 The cluster keeps running. Look around:
-  npm run bed -- exec${option} orders-1 -- agent status
-  npm run bed -- exec${option} orders-2 -- ${edition.replication}
-  npm run bed -- exec${option} orders-3              a shell in the host
-  npm run bed -- logs${option} orders-1 hostkeel.service
+  npm run bed -- exec${option} ${first} -- agent status
+  npm run bed -- exec${option} ${second} -- ${edition.example}
+  npm run bed -- exec${option} ${third}              a shell in the host
+  npm run bed -- logs${option} ${first} hostkeel.service
 End it:
   npm run bed -- down${option}`;
 };
@@ -124,8 +148,7 @@ End it:
 const run = async (options: Options, interrupt: Interrupt): Promise<number> => {
   const findings: Finding[] = [];
   try {
-    const cluster = await setUp(options, interrupt);
-    await playDemo(cluster, options, interrupt.signal, findings);
+    await playDemo(await setUp(options, interrupt), interrupt.signal, findings);
   } catch (error) {
     if (interrupt.signal.aborted) throw error;
     const found = error instanceof Error ? error.message : String(error);
@@ -154,14 +177,15 @@ const main = async (): Promise<number> => {
     return 0;
   }
   const [act] = positionals;
-  if (act !== undefined && (!['failover', 'postgresql'].includes(act) || positionals.length > 1)) {
+  const edition = new Map(Object.entries({ failover: mariadb, postgresql, pulsar })).get(act ?? 'failover');
+  if (edition === undefined || positionals.length > 1) {
     console.error(`demo: there is no "${positionals.join(' ')}"; npm run demo -- --help`);
     return 64;
   }
   const options: Options = {
     ...values,
     failover: act !== undefined,
-    edition: act === 'postgresql' ? postgresql : mariadb,
+    edition,
   };
   const interrupt = new Interrupt();
   let code = 1;

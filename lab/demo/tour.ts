@@ -29,7 +29,7 @@ export interface Tour {
   find(finding: Finding): void;
 }
 
-const heading = (tour: Tour, text: string): void => tour.say(`\n${tour.style.strong(`── ${text}`)}`);
+export const heading = (tour: Tour, text: string): void => tour.say(`\n${tour.style.strong(`── ${text}`)}`);
 
 const indentAll = (tour: Tour, text: string): void => {
   for (const line of text.trimEnd().split('\n')) tour.say(`  ${line}`);
@@ -89,7 +89,7 @@ export const showData = async (tour: Tour, { views }: Moments): Promise<void> =>
 };
 
 export const showStatus = async (tour: Tour): Promise<void> => {
-  for (const host of tour.cluster.hosts.slice(0, 1)) {
+  for (const host of tour.cluster.bed.hosts.slice(0, 1)) {
     const { code, text, tookMs } = await settledStatus(host, tour.signal);
     heading(tour, `${host.name}: agent status`);
     indentAll(tour, text);

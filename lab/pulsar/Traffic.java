@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -17,6 +18,7 @@ import org.apache.pulsar.client.api.PulsarClient;
 import org.apache.pulsar.client.api.PulsarClientException;
 import org.apache.pulsar.client.api.SubscriptionInitialPosition;
 import org.apache.pulsar.client.api.SubscriptionType;
+import org.apache.pulsar.client.impl.ProducerImpl;
 import org.apache.pulsar.client.impl.PulsarClientImpl;
 
 public class Traffic {
@@ -52,6 +54,7 @@ public class Traffic {
     final String name;
     final BitSet acknowledged = new BitSet(), consumed = new BitSet(), reread = new BitSet();
     int next;
+    volatile String broker = "";
     long acknowledgedAt = now(), gapMs, rereadAt;
 
     Topic(String name) {
@@ -92,6 +95,8 @@ public class Traffic {
           try {
             producer.send(payload(number));
             acknowledge(number);
+            var connection = ((ProducerImpl<?>) producer).getClientCnx();
+            if (connection != null) broker = ((InetSocketAddress) connection.ctx().channel().remoteAddress()).getHostString();
           } catch (PulsarClientException.TimeoutException late) {
             System.err.println(late);
           }
@@ -134,8 +139,8 @@ public class Traffic {
       long gap = Math.max(gapMs, producing ? now() - acknowledgedAt : 0);
       if (endsLap) gapMs = 0;
       return String.format(
-          "{\"topic\":\"%s\",\"acknowledged\":%d,\"consumed\":%d,\"reread\":%d,\"gapMs\":%d}",
-          name, acknowledged.cardinality(), acknowledgedAmong(consumed), acknowledgedAmong(reread), gap);
+          "{\"topic\":\"%s\",\"broker\":\"%s\",\"acknowledged\":%d,\"consumed\":%d,\"reread\":%d,\"gapMs\":%d}",
+          name, broker, acknowledged.cardinality(), acknowledgedAmong(consumed), acknowledgedAmong(reread), gap);
     }
   }
 

@@ -3,6 +3,7 @@ import { generateKeyPairSync } from 'node:crypto';
 import { stringify } from 'yaml';
 import { brokerSettings } from '../../test/support/pulsar/frugal.ts';
 import { hook, pulsarImage } from '../../test/support/pulsar/hosts.ts';
+import { defaultName } from '../bed/cli-usage.ts';
 import type { Host } from '../bed/index.ts';
 import { type Cluster, idOf, layCluster, secrets } from '../cluster/cluster.ts';
 import { statePath } from '../cluster/data-disks.ts';
@@ -12,7 +13,11 @@ export const pulsarSecretName = 'orders/pulsar';
 /** The application's. It keeps all messages. */
 export const namespace = 'shop/orders';
 export const role = 'orders';
-export const diskPaths = { ledger: '/ledgers', journal: '/journal', ZooKeeper: '/var/lib/zookeeper' } as const;
+export const diskPaths = {
+  ledger: '/ledgers',
+  journal: '/journal',
+  ZooKeeper: '/var/lib/zookeeper',
+} as const;
 
 export type Service = 'zookeeper' | 'bookkeeper' | 'broker';
 
@@ -51,7 +56,10 @@ export const pulsarYaml = ({ secure, size = 3, settings = {} }: PulsarOptions): 
     tenants: {
       shop: {
         namespaces: {
-          orders: { retention: { time: 'unlimited' }, ...(secure && { grants: { [role]: ['produce', 'consume'] } }) },
+          orders: {
+            retention: { time: 'unlimited' },
+            ...(secure && { grants: { [role]: ['produce', 'consume'] } }),
+          },
         },
       },
     },
@@ -62,7 +70,11 @@ export const pulsarYaml = ({ secure, size = 3, settings = {} }: PulsarOptions): 
     roles: { provider: 'ssm', path: '/hostkeel' },
     timing: { cycle: '6s', forming_cycle: '3s', discovery: '10s', restart_interval: '1s' },
     services: {
-      zookeeper: service('zookeeper', { heap: '96MiB', data: diskPaths.ZooKeeper, ...(!secure && { tls: 'off' }) }),
+      zookeeper: service('zookeeper', {
+        heap: '96MiB',
+        data: diskPaths.ZooKeeper,
+        ...(!secure && { tls: 'off' }),
+      }),
       bookkeeper: service('bookkeeper', {
         heap: '160MiB',
         direct_memory: '128MiB',
@@ -80,7 +92,9 @@ const tagsOf = (hasBroker: boolean): { readonly [name: string]: string } =>
   hasBroker ? {} : { 'hostkeel:services': 'zookeeper,bookkeeper' };
 
 const tokenKey = (): string =>
-  generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey.export({ type: 'pkcs8', format: 'pem' }).toString();
+  generateKeyPairSync('ec', { namedCurve: 'P-256' })
+    .privateKey.export({ type: 'pkcs8', format: 'pem' })
+    .toString();
 
 /** Blank hosts in three zones, not booted. */
 export const layPulsarBed = async (options: PulsarOptions): Promise<PulsarBed> => {
@@ -93,7 +107,10 @@ export const layPulsarBed = async (options: PulsarOptions): Promise<PulsarBed> =
   });
   const { bed, aws, hosts } = cluster;
   try {
-    await aws.world.putSecret(pulsarSecretName, { peer: secrets.peer, ...(secure && { 'pulsar-tokens': tokenKey() }) });
+    await aws.world.putSecret(pulsarSecretName, {
+      peer: secrets.peer,
+      ...(secure && { 'pulsar-tokens': tokenKey() }),
+    });
     for (const [at, host] of hosts.entries()) {
       await aws.world.setZone(idOf(host), `eu-west-1${'abc'[at % 3]}`);
       for (const path of [statePath, ...Object.values(diskPaths)]) await host.attachDisk(path);
@@ -108,7 +125,7 @@ export const layPulsarBed = async (options: PulsarOptions): Promise<PulsarBed> =
     secure,
     hostsWith: (service) => bed.hosts.filter((host) => service !== 'broker' || withBroker.has(host)),
     replace: async (lost, address) => {
-      const host = await laySuccessor(cluster, lost, { address, tags: tagsOf(withBroker.has(lost)) });
+      const host = await laySuccessor(cluster, lost, address);
       if (withBroker.delete(lost)) withBroker.add(host);
       return host;
     },
@@ -118,4 +135,16 @@ export const layPulsarBed = async (options: PulsarOptions): Promise<PulsarBed> =
 export const serviceUrlOf = ({ secure, hostsWith }: PulsarBed): string => {
   const brokers = hostsWith('broker').map(({ address }) => `${address}:${secure ? 6651 : 6650}`);
   return `${secure ? 'pulsar+ssl' : 'pulsar'}://${brokers.join(',')}`;
+};
+
+/** How a person reaches a secure bed. */
+export const clientHints = (pulsar: PulsarBed): string => {
+  const { name, namespace: network } = pulsar.cluster.bed;
+  const exec = `npm run -s bed -- exec ${name === defaultName ? '' : `--name ${name} `}${pulsar.hostsWith('broker')[0]?.name} --`;
+  return `Pulsar's tools on a broker's host log in as a superuser:
+  ${exec} /opt/pulsar/bin/pulsar-client produce ${namespace}/hello -m hello
+  ${exec} /opt/pulsar/bin/pulsar-client consume ${namespace}/hello -s mine -p Earliest
+Your own client runs behind ip netns exec ${network}, and uses ${namespace} at ${serviceUrlOf(pulsar)} with:
+  ${exec} agent authority
+  ${exec} agent token ${role}`;
 };

@@ -73,7 +73,9 @@ const roll = (service: Service, setting: string): Fault => ({
   begin: async ({ pulsar, witness, waiting }) => {
     const { bed } = pulsar.cluster;
     const processes = () =>
-      pulsar.hostsWith(service).map(({ name }) => processesOfUnit(bed.name, name, `hostkeel-${service}.service`));
+      pulsar
+        .hostsWith(service)
+        .map(({ name }) => processesOfUnit(bed.name, name, `hostkeel-${service}.service`));
     const before = new Set(processes().flat());
     const file = parseDocument(await witness.readFile(configuration));
     const path = ['services', service, 'options', 'settings', setting];
@@ -84,17 +86,31 @@ const roll = (service: Service, setting: string): Fault => ({
         await host.run(['systemctl', 'reload', '--no-block', 'hostkeel']);
       }),
     );
-    const areNew = async () => processes().every((pids) => pids.length > 0 && !pids.some((pid) => before.has(pid)));
+    const areNew = async () =>
+      processes().every((pids) => pids.length > 0 && !pids.some((pid) => before.has(pid)));
     await waitFor(`every server of ${service} has restarted`, areNew, waiting);
   },
 });
 
+export const powerLoss: Fault = {
+  name: 'power loss',
+  kind: 'loss',
+  begin: pullPlug,
+  end: ({ victim }) => victim.boot('started'),
+};
+export const plannedReplacement: Fault = replacement('replacement by the termination hook', leave);
+
 export const pulsarFaults: readonly Fault[] = [
-  { name: 'power loss', kind: 'loss', begin: pullPlug, end: ({ victim }) => victim.boot('started') },
-  { name: 'frozen host', kind: 'loss', begin: ({ victim }) => victim.freeze(), end: ({ victim }) => victim.thaw() },
+  powerLoss,
+  {
+    name: 'frozen host',
+    kind: 'loss',
+    begin: ({ victim }) => victim.freeze(),
+    end: ({ victim }) => victim.thaw(),
+  },
   replacement('replacement at the same address', pullPlug, true),
   replacement('replacement at a new address', pullPlug),
-  replacement('replacement by the termination hook', leave),
+  plannedReplacement,
   ...Object.entries(diskPaths).map(fullDisk),
   partition('partition from everything', 'loss', (aim) => [...othersOf(aim), 'bridge']),
   partition('partition from the other hosts', 'split', othersOf),

@@ -4,11 +4,14 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { pulsarHome } from '../../test/support/pulsar/distribution.ts';
 import { frugalFlags } from '../../test/support/pulsar/frugal.ts';
+import type { Host } from '../bed/index.ts';
 import { namespace, type PulsarBed, role, serviceUrlOf } from './bed.ts';
 
 /** Only acknowledged messages count, each once, and only with the bytes that were sent. */
 export interface TopicCount {
   readonly topic: string;
+  /** The address of the one that acknowledged last. */
+  readonly broker: string;
   readonly acknowledged: number;
   readonly consumed: number;
   /** By the reader that `finish` starts. */
@@ -100,3 +103,16 @@ export const shortfallsIn = (counts: readonly TopicCount[]): readonly string[] =
   counts
     .filter(({ acknowledged, consumed, reread }) => Math.min(consumed, reread) < Math.max(1, acknowledged))
     .map((count) => `${count.topic}: ${countText([count])}`);
+
+/** The host whose broker has most topics of the client that uses it least, and another host. */
+export const busiestBroker = (
+  { cluster }: PulsarBed,
+  clients: readonly (readonly TopicCount[])[],
+): { readonly victim: Host; readonly witness: Host } => {
+  const topicsOn = ({ address }: Host): number =>
+    Math.min(...clients.map((counts) => counts.filter(({ broker }) => broker === address).length));
+  const [victim, witness] = cluster.bed.hosts.toSorted((a, b) => topicsOn(b) - topicsOn(a));
+  if (victim === undefined || witness === undefined || topicsOn(victim) === 0)
+    throw new Error(`no broker has a topic of each client: ${JSON.stringify(clients)}`);
+  return { victim, witness };
+};

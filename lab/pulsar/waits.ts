@@ -23,7 +23,12 @@ export const waitFor = async (
     if (Date.now() > end) throw new Error(`not within ${timeoutMs / 1000} s: ${what}`);
 };
 
-const untilStatus = (host: Host, what: string, holds: (overview: Overview) => boolean, waiting: Waiting): Promise<void> => {
+const untilStatus = (
+  host: Host,
+  what: string,
+  holds: (overview: Overview) => boolean,
+  waiting: Waiting,
+): Promise<void> => {
   const isSo = async (): Promise<boolean> => {
     const overview = await overviewOf(host);
     if (overview === undefined) return false;
@@ -51,16 +56,28 @@ export const untilChecked = (witness: Host, waiting: Waiting): Promise<void> => 
 };
 
 export const untilSurvives = (witness: Host, waiting: Waiting): Promise<void> =>
-  untilStatus(witness, 'says that the loss of a host would be survived', ({ survives }) => survives === true, waiting);
+  untilStatus(
+    witness,
+    'says that the loss of a host would be survived',
+    ({ survives }) => survives === true,
+    waiting,
+  );
 
 export const untilHealthy = (witness: Host, waiting: Waiting): Promise<void> =>
-  untilStatus(witness, 'is healthy', ({ outcome, survives }) => outcome === 'pass' && survives === true, waiting);
+  untilStatus(
+    witness,
+    'is healthy',
+    ({ outcome, survives }) => outcome === 'pass' && survives === true,
+    waiting,
+  );
 
-/** Until each topic has acknowledged a message that was sent after this call. */
-export const untilFlowing = async (traffic: Traffic, waiting: Waiting): Promise<void> => {
+/** Until each topic has acknowledged `count` messages that were sent after this call. */
+export const untilFlowing = async (traffic: Traffic, waiting: Waiting, count = 1): Promise<void> => {
   const before = await traffic.counts();
   const isSo = async (): Promise<boolean> =>
-    (await traffic.counts()).every(({ acknowledged }, at) => acknowledged > (before[at]?.acknowledged ?? 0) + 1);
+    (await traffic.counts()).every(
+      ({ acknowledged }, at) => acknowledged > (before[at]?.acknowledged ?? 0) + count,
+    );
   await waitFor('every producer gets acknowledgements', isSo, waiting);
 };
 

@@ -9,12 +9,12 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { messageOf } from '../../src/lib/message.ts';
+import { countOf } from '../bed/cli-usage.ts';
 import { type Host, step } from '../bed/index.ts';
 import { mountWithoutBarriers } from '../bed/volume.ts';
 import { machineLine } from '../bench/machine.ts';
 import { spreadCells, spreadHead } from '../bench/spread.ts';
 import { tableOf } from '../bench/table.ts';
-import { countOf } from '../bed/cli-usage.ts';
 import { layPulsarBed, type PulsarBed } from '../pulsar/bed.ts';
 import { type Fault, inflict, pulsarFaults } from '../pulsar/faults.ts';
 import { countText, shortfallsIn, startTraffic, type Traffic } from '../pulsar/traffic.ts';
@@ -157,11 +157,20 @@ const gapTable = ({ rounds }: Soak): string =>
 const stopSignal = (): AbortSignal => {
   const stop = new AbortController();
   for (const name of ['SIGINT', 'SIGTERM']) process.on(name, () => stop.abort());
-  stop.signal.addEventListener('abort', () => console.log('stopping: the fault ends, and all messages are read'));
+  stop.signal.addEventListener('abort', () =>
+    console.log('stopping: the fault ends, and all messages are read'),
+  );
   return stop.signal;
 };
 
-const play = async ({ seed, secure, verbose, plan, timeoutMs, end }: ReturnType<typeof optionsIn>): Promise<boolean> => {
+const play = async ({
+  seed,
+  secure,
+  verbose,
+  plan,
+  timeoutMs,
+  end,
+}: ReturnType<typeof optionsIn>): Promise<boolean> => {
   const [name, logs] = [`soak-pulsar-${process.pid}`, process.env['HOSTKEEL_LOGS']];
   console.log(`${machineLine()}\nseed ${seed}, bed ${name}`);
   mountWithoutBarriers();

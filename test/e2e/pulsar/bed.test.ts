@@ -1,0 +1,35 @@
+/** `npm run bed -- up --cluster --server pulsar` leaves a secure cluster, on which the commands that it prints work. */
+import { afterAll, expect, it } from 'vitest';
+import { attachBed, sweepBed } from '../../../lab/bed/index.ts';
+import { untilNoticed, untilSurvives } from '../../../lab/pulsar/waits.ts';
+import { longMs, outputOf } from '../../support/pulsar/scripts.ts';
+
+const name = 'bed-pulsar';
+const bed = (words: string): Promise<string> => outputOf(`npm run -s bed -- ${words} --name ${name}`);
+afterAll(() => sweepBed(name), 120_000);
+
+it(
+  'refuses strangers, and keeps a message while a host with a full disk is replaced',
+  async () => {
+    const said = await bed('up --cluster --server pulsar');
+    console.log(said);
+    const [produce = '', consume = '', authority = '', token = ''] = said.match(/^ {2}npm run .*/gm) ?? [];
+    expect(await outputOf(produce)).toContain('1 messages successfully produced');
+    expect(await outputOf(authority)).toMatch(/^-----BEGIN CERTIFICATE-----/);
+    expect(await outputOf(token)).toMatch(/^[\w-]+\.[\w-]+\.[\w-]+\n$/);
+
+    const { host, execInNamespace } = attachBed(name);
+    const [witness, victim] = [host('orders-1'), host('orders-3')];
+    const ask = `fetch('http://${witness.address}:8080/admin/v2/tenants').then(({ status }) => console.log(status))`;
+    expect(await execInNamespace([process.execPath, '-e', ask])).toMatchObject({ stdout: '401\n' });
+
+    expect(await bed('fault orders-3 full')).toContain('has a full disk at /ledgers');
+    await untilNoticed(witness, victim, {});
+    expect(await bed('replace orders-3 --same-address')).toContain(
+      `orders-4 has booted at ${victim.address}`,
+    );
+    await untilSurvives(witness, {});
+    expect(await outputOf(consume.replace('orders-1', 'orders-4'))).toContain('content:hello');
+  },
+  longMs,
+);
