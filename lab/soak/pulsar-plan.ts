@@ -14,13 +14,14 @@ export interface Planned {
   readonly leastMs: number;
 }
 
-/** Splits end on either side of a ZooKeeper session's expiry. A loss that is not outlasted ends amid the first reactions. */
-const longestMs = { split: 45_000, loss: 15_000, roll: 0 };
+/** Splits end on either side of a ZooKeeper session's expiry. A full disk stays until a bookie has flushed. */
+const rangesMs = { split: [5_000, 45_000], loss: [7_000, 15_000], roll: [0, 0] } as const;
 
 /** Each fault comes once before any comes again. */
 export const planOf = (seed: number, count: number, faults: readonly Fault[]): readonly Planned[] => {
   const chance = chanceOf(seed);
   const below = (end: number): number => Math.floor(chance.number(end));
+  const between = ([from, to]: readonly [number, number]): number => from + below(to - from);
   const left: Fault[] = [];
   return Array.from({ length: count }).flatMap((_, at) => {
     if (left.length === 0) left.push(...faults);
@@ -29,7 +30,7 @@ export const planOf = (seed: number, count: number, faults: readonly Fault[]): r
       ...{ number: at + 1, fault, victim },
       witness: (victim + 1 + below(2)) % 3,
       outlasted: chance.happens(0.5) && fault.kind === 'loss',
-      leastMs: below(longestMs[fault.kind]),
+      leastMs: between(rangesMs[fault.kind]),
     }));
   });
 };
