@@ -3,6 +3,7 @@ import { quorumOf } from '../../cluster/members/digest.ts';
 import { activationOf, lastFailover } from '../../cluster/record/epochs.ts';
 import { verdictOf } from '../../cluster/record/verdict.ts';
 import { newestVoters } from '../../cluster/voters/listed.ts';
+import { counted } from '../../lib/style.ts';
 import { freeRatioOf, lowFreeRatio } from '../../model/disk-space.ts';
 import type { Overview } from '../../model/overview.ts';
 import type { RoleRecord } from '../../model/roles.ts';
@@ -28,6 +29,7 @@ export interface Condition extends Pick<Alert, 'key' | 'summary' | 'remedy' | 's
   readonly kind:
     | 'failover'
     | 'loss'
+    | 'ledgers'
     | 'down'
     | 'quorum'
     | 'redundancy'
@@ -203,6 +205,16 @@ const backupChecks: { readonly [check: string]: string } = {
   'backup-proof': 'Verifications of the backups',
 };
 
+const lostLedgers = ({ service, measure }: Verdict): Condition => ({
+  key: `ledgers/${service}`,
+  kind: 'ledgers',
+  severity: 'critical',
+  service,
+  summary: `Messages are lost: no copy is left of ${counted(measure?.value ?? 0, 'ledger')}. Keep the volumes of terminated hosts.`,
+  remedy: 'agent ledgers',
+  holds: measure && measure.value > 0,
+});
+
 const ofVerdict = (view: HostView, verdict: Verdict): readonly Condition[] => {
   const { service, check, outcome, found } = verdict;
   const host = nameOf(view, view.self);
@@ -230,6 +242,7 @@ const ofVerdict = (view: HostView, verdict: Verdict): readonly Condition[] => {
     ];
   }
   if (isDescribed) return [];
+  if (check === 'copies') return [lostLedgers(verdict)];
   if (check === 'durability') {
     const { durability, members, outcome: health } = view.overview;
     // In a cluster of an earlier release, the check passes after a fallback.

@@ -18,6 +18,15 @@ export const metadataUri = (servers: readonly Server[]): string =>
 
 export const writablePath = (id: string): string => `${available}/${id}`;
 
+/** The auditor's entry for a ledger, and then its four directories from the lowest up. */
+export const underReplicatedPaths = (ledger: bigint): readonly string[] => {
+  const parts = [
+    ...(ledger.toString(16).padStart(16, '0').match(/.{4}/g) ?? []),
+    `urL${String(ledger).padStart(10, '0')}`,
+  ];
+  return parts.map((_, up) => [lost, ...parts.slice(0, parts.length - up)].join('/'));
+};
+
 /** `id`: the bookie whose cookie is wanted. */
 export const registryPaths = (id?: string): ZnodePaths => ({
   data: [`${root}/LAYOUT`, `${root}/INSTANCEID`, disabled, ...(id === undefined ? [] : [`${cookies}/${id}`])],

@@ -1,7 +1,8 @@
 /** Reads the metadata of all ledgers from ZooKeeper, in batches that bound the memory. */
 import type { Lines } from '../../../../host/tcp/port.ts';
 import { batches } from '../../../../lib/batches.ts';
-import { nameOfServer, type Server } from '../../zookeeper/servers.ts';
+import { zookeeperError } from '../../zookeeper/changes.ts';
+import type { Server } from '../../zookeeper/servers.ts';
 import { askZnodes, readZnodes, type ZnodePaths, type Znodes } from '../../zookeeper/znodes.ts';
 import { type Ledger, parseLedger } from '../ledger.ts';
 import { root } from '../registry.ts';
@@ -20,7 +21,7 @@ export const znodesAt =
     const paths = { data: [], children: [], ...some };
     const question = { ...server, ...askZnodes(paths), maxBytes };
     const answer = readZnodes(await lines.ask(question, { signal, deadlineMs }), paths);
-    if (answer.kind === 'none') throw new Error(`ZooKeeper at ${nameOfServer(server)}: ${answer.because}`);
+    if (answer.kind === 'none') throw zookeeperError(server, answer.because);
     return answer.nodes;
   };
 

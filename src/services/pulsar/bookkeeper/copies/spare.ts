@@ -2,7 +2,11 @@
 import { counted } from '../../../../lib/style.ts';
 import { workOf } from './pace.ts';
 import { conditionOf, hasLastCopyOn } from './standing.ts';
-import { groupsOn, isConclusive, type LedgerView } from './view.ts';
+import type { HookCondition } from '../../../../cluster/lifecycle/hook-wait.ts';
+import { describeWork } from '../../../../cluster/reports/ledgers.ts';
+import type { BaseFacts } from '../../../../engine/profile/profile.ts';
+import type { Observed } from '../observed.ts';
+import { copiesOf, ledgerViewOf, type Subject, groupsOn, isConclusive, type LedgerView } from './view.ts';
 
 /** Whether missing copies can be made only once this read-only bookie takes writes, which its new settings may bring about. */
 const isOnlyTarget = ({ registry, groups = [], standingOf }: LedgerView, id: string): boolean =>
@@ -40,4 +44,21 @@ export const drainObstacle = (view: LedgerView, id: string): string | undefined 
   return others < needed
     ? `its ledgers need ${needed} bookies, and ${counted(others, 'other takes', 'others take')} writes: add a host`
     : undefined;
+};
+
+/** An instance refresh takes the next host as soon as the launch hook lets this one in. Waiting mends no lost ledger. */
+export const launchCondition = (
+  subject: Subject,
+  facts: BaseFacts,
+  observed: Observed,
+): HookCondition | undefined => {
+  const view = ledgerViewOf(subject, facts, observed);
+  const copies = view && copiesOf(subject.service, facts, view);
+  if (copies?.short === 0 || view?.registry.recovers === false) return undefined;
+  return {
+    until: 'every ledger has its copies',
+    for: ['the bookies'],
+    because:
+      copies === undefined ? 'they are not counted yet' : describeWork({ ...copies, ledgers: copies.short }),
+  };
 };

@@ -31,7 +31,13 @@ export const groupsOn = ({ groups = [] }: LedgerView, id: string): readonly Ledg
 export const ledgerViewOf = (
   subject: Subject,
   facts: BaseFacts,
-  { zookeeper: { nodes }, volumes, doubt, count, kept }: Observed,
+  {
+    zookeeper: { nodes },
+    volumes,
+    doubt,
+    count,
+    kept,
+  }: Pick<Observed, 'zookeeper' | 'volumes' | 'doubt' | 'count' | 'kept'>,
 ): LedgerView | undefined => {
   if (nodes === undefined) return undefined;
   const own = bookieOn(lastKnown(volumes)?.value ?? []);
