@@ -146,6 +146,11 @@ export const table: readonly CommandEntry[] = [
     load: () => import('./drain.ts'),
   },
   {
+    name: 'ledgers',
+    summary: "list Pulsar's lost ledgers, bring a kept volume back, or give them up",
+    load: () => import('./ledgers.ts'),
+  },
+  {
     name: 'remove',
     summary: 'remove a service that is no longer configured from this host',
     load: () => import('./remove.ts'),

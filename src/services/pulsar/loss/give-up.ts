@@ -6,7 +6,13 @@ import { OperatorError } from '../../../model/errors.ts';
 import type { ReadZnodes } from '../bookkeeper/copies/ledgers.ts';
 import { underReplicatedPaths } from '../bookkeeper/registry.ts';
 import type { ChangeZnodes } from '../zookeeper/changes.ts';
-import { compactedLedgerIn, isCompressed, managedLedgerOf, withoutLedgers } from './managed-ledger.ts';
+import {
+  compactedLedgerIn,
+  isCompressed,
+  managedLedgerOf,
+  schemaLedgersIn,
+  withoutLedgers,
+} from './topic-metadata.ts';
 import type { UnreadableLedger } from './survey.ts';
 
 export interface GiveUpPorts {
@@ -17,9 +23,6 @@ export interface GiveUpPorts {
 }
 
 const attempts = 5;
-
-const changedMeanwhile = (what: string): OperatorError =>
-  new OperatorError('refused', `${what} changed meanwhile`, 'run the same command again');
 
 const bytesAt = async ({ read }: GiveUpPorts, path: string) => {
   const { data, versions } = await read({ data: [path], binary: true, versions: true });
@@ -34,7 +37,7 @@ const unlist = async (ports: GiveUpPorts, path: string, ids: ReadonlySet<string>
     const data = withoutLedgers(bytes, ids);
     if (data.length === bytes.length || (await ports.change([{ path, data, version }]))) return true;
   }
-  throw changedMeanwhile(path);
+  throw new OperatorError('refused', `a broker keeps changing ${path}`, 'run the same command again');
 };
 
 /** The next compaction begins at the topic's first message. A ledger that a later compaction has replaced needs nothing. */
@@ -42,6 +45,15 @@ const dropCompaction = async (ports: GiveUpPorts, { id, topic = '' }: Unreadable
   const path = `/managed-ledgers/${managedLedgerOf(topic)}/__compaction`;
   const { bytes } = await bytesAt(ports, path);
   if ((compactedLedgerIn(bytes) ?? -1n) <= BigInt(id)) await ports.change([{ path }]);
+};
+
+/** A broker reads all versions before it admits a client, so all go, as with `pulsar-admin schemas delete --force`. */
+const dropSchemas = async (
+  ports: GiveUpPorts,
+  { id, listedIn: path = '' }: UnreadableLedger,
+): Promise<void> => {
+  const { bytes } = await bytesAt(ports, path);
+  if (schemaLedgersIn(bytes).includes(BigInt(id))) await ports.change([{ path }]);
 };
 
 export const namespacesOf = (lost: readonly UnreadableLedger[]): readonly string[] =>
@@ -54,10 +66,11 @@ export const giveUp = async (
 ): Promise<readonly string[]> => {
   const byKind = Object.groupBy(lost, ({ kind }) => kind);
   const stillListing: string[] = [];
-  for (const [name, ledgers] of Map.groupBy(byKind.messages ?? [], ({ managedLedger }) => managedLedger))
-    if (!(await unlist(ports, `/managed-ledgers/${name}`, new Set(ledgers.map(({ id }) => id)))))
+  for (const [path, ledgers] of Map.groupBy(byKind.messages ?? [], ({ listedIn = '' }) => listedIn))
+    if (!(await unlist(ports, path, new Set(ledgers.map(({ id }) => id)))))
       stillListing.push(ledgers[0]?.topic ?? '');
   for (const ledger of byKind['compacted messages'] ?? []) await dropCompaction(ports, ledger);
+  for (const ledger of byKind.schema ?? []) await dropSchemas(ports, ledger);
   for (const namespace of namespacesOf(lost)) await ports.unload(namespace);
   await ports.change(
     lost.flatMap(({ id, path }) => [path, ...underReplicatedPaths(BigInt(id))]).map((path) => ({ path })),

@@ -51,6 +51,14 @@ const lostParts = (brokers: readonly PulsarServer[]): string => {
   return lost.length === 0 ? '' : `Clients fail in ${lost.join(' and in ')}. `;
 };
 
+/** Names the dead brokers that ZooKeeper still lists: a sentence with a trailing space, or nothing. */
+const deadOwners = (brokers: readonly PulsarServer[]): string => {
+  const names = namespacesWith(brokers, 'owners', 'degraded');
+  return names === undefined
+    ? ''
+    : `Topics still belong to a broker that does not answer (${names}), and their clients wait. `;
+};
+
 /** One thing that the loss of a host puts to the test. */
 interface Redundancy {
   /** It would survive. Undefined: that depends on what an agent has yet to report. */
@@ -272,7 +280,10 @@ const serviceOf = (
       sentence: `Whether clients are served is unknown to this host: ${counts}.`,
       problems: [],
     };
-  return { serves: true, ...lossOf([...tiers, ledgerRedundancy(bookies)], `${lostParts(brokers)}${counts}`) };
+  return {
+    serves: true,
+    ...lossOf([...tiers, ledgerRedundancy(bookies)], `${deadOwners(brokers)}${lostParts(brokers)}${counts}`),
+  };
 };
 
 export const evaluatePulsar = (input: OverviewInput, hosts: readonly Host[]): ClusterEvaluation => {

@@ -5,8 +5,8 @@ export interface Owner {
   readonly kind: 'messages' | 'acknowledgements' | 'compacted messages' | 'schema' | 'other';
   /** `persistent://tenant/namespace/topic`. */
   readonly topic?: string | undefined;
-  /** Its name below /managed-ledgers. */
-  readonly managedLedger?: string;
+  /** The znode that lists the topic's ledgers, or those of its schemas. */
+  readonly listedIn?: string;
 }
 
 /** Names in ZooKeeper are encoded as in a form. */
@@ -16,10 +16,15 @@ export const ownerOf = ({ custom }: Ledger): Owner => {
   const managedLedger = custom.get('pulsar/managed-ledger');
   if (managedLedger !== undefined) {
     const topic = `persistent://${decoded(managedLedger.replace(/\/persistent(?=\/[^/]*$)/, ''))}`;
-    return { kind: custom.has('pulsar/cursor') ? 'acknowledgements' : 'messages', topic, managedLedger };
+    return {
+      kind: custom.has('pulsar/cursor') ? 'acknowledgements' : 'messages',
+      topic,
+      listedIn: `/managed-ledgers/${managedLedger}`,
+    };
   }
   const [compacted, schema] = [custom.get('pulsar/compactedTopic'), custom.get('pulsar/schemaId')];
   if (compacted !== undefined) return { kind: 'compacted messages', topic: compacted };
-  if (schema !== undefined) return { kind: 'schema', topic: `persistent://${decoded(schema)}` };
+  if (schema !== undefined)
+    return { kind: 'schema', topic: `persistent://${decoded(schema)}`, listedIn: `/schemas/${schema}` };
   return { kind: 'other', topic: custom.get('pulsar/delayedIndexTopic') };
 };

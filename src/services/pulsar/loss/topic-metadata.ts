@@ -1,4 +1,4 @@
-/** Takes ledgers out of a topic's list of ledgers (ManagedLedgerInfo in Pulsar's MLDataFormats.proto). Pure. */
+/** Where Pulsar's metadata names a topic's ledgers, by its MLDataFormats.proto and SchemaStorageFormat.proto. Pure. */
 import { decodeMessage, varintAt } from '../protobuf.ts';
 
 /** Field 1, with a length. These come first. */
@@ -7,7 +7,7 @@ const ledgerTag = 0x0a;
 /** With `managedLedgerInfoCompressionType`, the list begins with this number. */
 export const isCompressed = (info: Buffer): boolean => info[0] === 0x47 && info[1] === 0x78;
 
-/** Every other byte stays. So does a ledger that is offloaded, because its messages are still there. Throws a RangeError for a bad list. */
+/** Edits a ManagedLedgerInfo. Every other byte stays. So does a ledger that is offloaded, because its messages are still there. Throws a RangeError for a bad list. */
 export const withoutLedgers = (info: Buffer, ids: ReadonlySet<string>): Buffer => {
   decodeMessage(info);
   const kept: Buffer[] = [];
@@ -32,6 +32,12 @@ export const compactedLedgerIn = (cursor: Buffer): bigint | undefined =>
         .map(decodeMessage)
         .find((property) => String(property.bytes(1)) === 'CompactedTopicLedger')
         ?.integer(2);
+
+/** The ledgers of all versions in a SchemaLocator. */
+export const schemaLedgersIn = (locator: Buffer): readonly bigint[] =>
+  [1, 2]
+    .flatMap((field) => decodeMessage(locator).all(field))
+    .flatMap((version) => decodeMessage(decodeMessage(version).bytes(2)).integer(1) ?? []);
 
 /** A topic's name below /managed-ledgers. Its last part is encoded as in a form. */
 export const managedLedgerOf = (topic: string): string => {
