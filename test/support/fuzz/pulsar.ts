@@ -5,6 +5,7 @@ import { packetOf } from '../../../src/services/common/canary.ts';
 import { addressIn, storeCanary } from '../../../src/services/pulsar/bookkeeper/canary.ts';
 import { evaluateClientPort } from '../../../src/services/pulsar/bookkeeper/client-port.ts';
 import { parseCookie } from '../../../src/services/pulsar/bookkeeper/cookie.ts';
+import { withoutLedgers } from '../../../src/services/pulsar/loss/topic-metadata.ts';
 import { shareOf } from '../../../src/services/pulsar/bookkeeper/ledger.ts';
 import { placed, rackOf, racksIn, racksPath } from '../../../src/services/pulsar/bookkeeper/racks.ts';
 import { messageCanary } from '../../../src/services/pulsar/broker/canary.ts';
@@ -100,6 +101,17 @@ export const pulsarTargets: Targets = {
   'bookie: ledger': {
     samples: [Buffer.concat([Buffer.of(ledger.length), ledger])],
     read: (input) => shareOf(`BookieMetadataFormatVersion\t3\n${input.toString('latin1')}`, 'b'),
+  },
+  'broker: list of ledgers': {
+    samples: [encodeMessage([1, encodeMessage([1, 7])], [1, encodeMessage([1, 8])], [3, 'more'])],
+    read: (input) => {
+      try {
+        return withoutLedgers(input, new Set(['7'])).length < input.length;
+      } catch (error) {
+        if (error instanceof RangeError) return undefined;
+        throw error;
+      }
+    },
   },
   'bookie: registration': {
     samples: [encodeMessage([6, encodeMessage([2, 3181], [3, '10.0.0.1'], [4, 'bookie-rpc'])])],

@@ -13,14 +13,17 @@ import { shellCommand } from './desired-files.ts';
 import type { BookkeeperOptions } from './options.ts';
 import { placesOf } from './places.ts';
 
+/** No ledger names the bookie, and no new one will. */
+export const isEmptied = (view: LedgerView, id: string): boolean =>
+  view.isComplete && !view.registry.writable.includes(id) && groupsOn(view, id).length === 0;
+
 /**
  * `recover` opens every ledger of the cluster, and fails at one that it cannot read. If it is told to skip those, it also skips
  * copies that it failed to make. So it may then delete the cookie only once no ledger names the bookie.
  */
 const flagsOf = (view: LedgerView | undefined, id: string): readonly string[] => {
   if (!view?.groups?.some((group) => isUnreadable(group, view.standingOf))) return ['-deleteCookie'];
-  const isEmpty = view.isComplete && !view.registry.writable.includes(id) && groupsOn(view, id).length === 0;
-  return ['-skipUnrecoverableLedgers', ...(isEmpty ? ['-deleteCookie'] : [])];
+  return ['-skipUnrecoverableLedgers', ...(isEmptied(view, id) ? ['-deleteCookie'] : [])];
 };
 
 /** False if the bookie has only ledgers left that cannot be read. */

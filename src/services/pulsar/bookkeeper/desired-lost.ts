@@ -15,7 +15,7 @@ import { sideStage } from '../../common/desired-stage.ts';
 import { waitFor } from '../../common/desired-steps.ts';
 import { bookieReport } from '../reports.ts';
 import { type LedgerView, ledgerViewOf } from './copies/view.ts';
-import { canCopyFrom, copyingWants } from './desired-copying.ts';
+import { canCopyFrom, copyingWants, isEmptied } from './desired-copying.ts';
 import { lostBecause } from './holders.ts';
 import { bookieOn, type Observed } from './observed.ts';
 import type { BookkeeperOptions } from './options.ts';
@@ -53,10 +53,12 @@ const nextToDecommission = (input: Input, facts: Facts, view: LedgerView, own: s
   const { registry } = view;
   const { known, recovers, underReplicated } = registry;
   const others = bookiesOfOthers(input.service, facts);
-  if (!recovers || underReplicated || others === undefined) return undefined;
+  if (!recovers || others === undefined) return undefined;
   const present = [own, ...others].toSorted();
   if (present[0] !== own || !present.every((id) => isRegistered(id, registry))) return undefined;
-  const away = known.filter((id) => !isRegistered(id, registry) && canCopyFrom(view, id));
+  // Once autorecovery is at work, it makes the copies. Its list never empties while a ledger is lost.
+  const isDue = (id: string): boolean => (underReplicated ? isEmptied(view, id) : canCopyFrom(view, id));
+  const away = known.filter((id) => !isRegistered(id, registry) && isDue(id));
   return away
     .map((id) => ({ id, because: lostBecause(input, facts, registry, own, id) }))
     .find((lost): lost is Lost => lost.because !== undefined);

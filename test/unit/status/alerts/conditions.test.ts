@@ -79,3 +79,11 @@ it.each([
   const rollout = { newest: { store: 'ssm:/c', id: '2', at: 0 }, state, sentence: '', hosts: [] };
   expect(holding({ overview: { ...overviewIn(), rollout } })).toEqual(conditions);
 });
+
+it('lost ledgers are critical', () => {
+  const lost = (value: number) =>
+    holding({
+      verdicts: [{ service: 'bookkeeper', check: 'copies', outcome: 'fail', measure: { value } } as Verdict],
+    });
+  expect([lost(3), lost(0)]).toEqual([['ledgers critical'], []]);
+});

@@ -1,0 +1,56 @@
+/** When status says that a Pulsar cluster would survive the loss of a host. All its servers run. */
+import { expect, it } from 'vitest';
+import type { JsonObject } from '../../../../src/model/json.ts';
+import { type PulsarHost, pulsarOverview } from '../../../support/overview/pulsar.ts';
+
+const whole = {
+  short: 0,
+  bytes: 0,
+  unreachable: 0,
+  lost: 0,
+  topics: [],
+  single: 0,
+  hosts: ['i-1', 'i-2', 'i-3'],
+};
+const reports = (bookkeeper: JsonObject): PulsarHost => ({ told: { bookkeeper } });
+const counts = (more: JsonObject = {}): PulsarHost => reports({ copies: { ...whole, ...more } });
+
+it('survives once an agent has counted all copies', () => {
+  expect(pulsarOverview({ 'i-1': reports({ copies: null }) }).survives).toBeUndefined();
+  expect(pulsarOverview({ 'i-1': reports({ copies: null }), 'i-2': counts() }).survives).toBe(true);
+});
+
+it.each([
+  [
+    /42 ledgers \(3(\.0)? GiB\) left to copy, about 2 ?m/,
+    counts({ short: 42, bytes: 3 * 2 ** 30, leftMs: 120_000 }),
+  ],
+  [/^31 ledgers are LOST/, counts({ lost: 31 })],
+  [/^1 ledger cannot be read/, counts({ unreachable: 1 })],
+  [/2 ledgers were written with one copy/, counts({ single: 2 })],
+  [/in doubt/, reports({ copies: whole, doubted: ['bookie-2'] })],
+  [/may lack a copy/, reports({ copies: whole, underReplicated: true })],
+  [/out of order/, counts({ hosts: [...whole.hosts, 'i-terminated'] })],
+])('does not survive, and says %s', (sentence, host) => {
+  expect(pulsarOverview({ 'i-1': counts(), 'i-2': host })).toMatchObject({
+    survives: false,
+    sentence: expect.stringMatching(sentence),
+  });
+});
+
+it.each(['copies', 'bookies'])('goes by the check %s of agents that count nothing', (check) => {
+  const checks = [{ service: 'bookkeeper', check, level: 'quorum', outcome: 'degraded' }];
+  expect(pulsarOverview({ 'i-2': { checks } }).survives).toBe(false);
+});
+
+it('does not survive while a ZooKeeper server has an old list', () => {
+  const server = (slot: number, third: string): PulsarHost => ({
+    told: { zookeeper: { slot, ensemble: `1=a 2=b 3=${third}` } },
+  });
+  expect(
+    pulsarOverview({ 'i-1': server(1, 'new'), 'i-2': server(2, 'old'), 'i-3': server(3, 'new') }),
+  ).toMatchObject({
+    survives: false,
+    sentence: expect.stringContaining('old list of servers on events-2'),
+  });
+});
