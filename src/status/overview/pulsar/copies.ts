@@ -45,10 +45,7 @@ export const riskToCopies = (bookies: readonly PulsarServer[]): string | false |
     return 'ledgers may lack a copy';
   // ZooKeeper lists a dead bookie until its session expires, and so its copies are still counted.
   const working = bookies.filter((one) => one.host.status !== undefined && !hasExited(one) && !isBroken(one));
-  const hosts = [
-    ...reports.flatMap((report) => report.copies?.hosts ?? []),
-    ...(isUncounted ? bookies.map(({ host }) => host.member.id) : []),
-  ];
+  const hosts = reports.flatMap((report) => report.copies?.hosts ?? []);
   if (hosts.some((id) => !working.some(({ host }) => host.member.id === id)))
     return 'a bookie with copies is out of order';
   return isUncounted || copies !== undefined ? false : undefined;

@@ -61,7 +61,7 @@ const seen = async (ledgers: readonly GivenLedger[], given: Given = {}, counter 
     unit: stages[0]?.wants.find((want) => want.kind === 'unit'),
     drain: view && drainObstacle(view, by.idOf(1)),
     launch: bookkeeperProfile.data?.launchCondition?.(input, all, observed),
-    recover: /recover -force (.*) bookie-/.exec(
+    recover: /recover -force (.*?) bookie-/.exec(
       JSON.stringify(stages.filter(({ name }) => name === 'bookkeeper/lost')),
     )?.[1],
   };
