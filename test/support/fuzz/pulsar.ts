@@ -5,7 +5,6 @@ import { packetOf } from '../../../src/services/common/canary.ts';
 import { addressIn, storeCanary } from '../../../src/services/pulsar/bookkeeper/canary.ts';
 import { evaluateClientPort } from '../../../src/services/pulsar/bookkeeper/client-port.ts';
 import { parseCookie } from '../../../src/services/pulsar/bookkeeper/cookie.ts';
-import { withoutLedgers } from '../../../src/services/pulsar/loss/topic-metadata.ts';
 import { shareOf } from '../../../src/services/pulsar/bookkeeper/ledger.ts';
 import { placed, rackOf, racksIn, racksPath } from '../../../src/services/pulsar/bookkeeper/racks.ts';
 import { messageCanary } from '../../../src/services/pulsar/broker/canary.ts';
@@ -18,6 +17,7 @@ import {
   progressIn,
   suspectsIn,
 } from '../../../src/services/pulsar/broker/topic-stats.ts';
+import { withoutLedgers } from '../../../src/services/pulsar/loss/topic-metadata.ts';
 import { decodeMessage, encodeMessage } from '../../../src/services/pulsar/protobuf.ts';
 import { routeThrough } from '../../../src/services/pulsar/proxy/canary.ts';
 import { readConf, readMntr, readSrvr } from '../../../src/services/pulsar/zookeeper/four-letter-commands.ts';

@@ -1,11 +1,11 @@
 /** Declares the unit that re-replicates all of one bookie's ledgers to the others, and then decommissions it. Pure. */
 
+import { describeWork } from '../../../cluster/reports/ledgers.ts';
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import type { UnitWant, Want } from '../../../model/want.ts';
 import { unitFile } from '../../common/desired-files.ts';
 import { runningUnit } from '../../common/desired-stage.ts';
 import type { UnitPlaces } from '../../common/places.ts';
-import { describeWork } from '../../../cluster/reports/ledgers.ts';
 import { workOf } from './copies/pace.ts';
 import { isUnreadable } from './copies/standing.ts';
 import { groupsOn, type LedgerView } from './copies/view.ts';

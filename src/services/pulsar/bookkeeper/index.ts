@@ -4,6 +4,7 @@ import type { Profile } from '../../../engine/profile/profile.ts';
 import { known, lastKnown, unknown } from '../../../model/reading.ts';
 import { crashesOf } from '../../common/verdict-start.ts';
 import { bookieReport } from '../reports.ts';
+import { launchCondition } from './copies/spare.ts';
 import { publishCopies } from './copies/view.ts';
 import { desired, render } from './desired.ts';
 import { isDrained, isOutOfService } from './desired-drain.ts';
@@ -38,6 +39,7 @@ export const bookkeeperProfile: Profile<BookkeeperOptions, Observed> = {
   check: async (input, base, ports, ctx) => (await import('./check.ts')).check(input, base, ports, ctx),
   cluster: async (...given) => (await import('./check.ts')).cluster(...given),
   data: {
+    launchCondition,
     isDrained: (_input, _facts, { volumes, zookeeper: { nodes } }) => {
       const all = lastKnown(volumes)?.value ?? [];
       const id = bookieOn(all);

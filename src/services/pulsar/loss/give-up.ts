@@ -6,6 +6,7 @@ import { OperatorError } from '../../../model/errors.ts';
 import type { ReadZnodes } from '../bookkeeper/copies/ledgers.ts';
 import { underReplicatedPaths } from '../bookkeeper/registry.ts';
 import type { ChangeZnodes } from '../zookeeper/changes.ts';
+import type { UnreadableLedger } from './survey.ts';
 import {
   compactedLedgerIn,
   isCompressed,
@@ -13,7 +14,6 @@ import {
   schemaLedgersIn,
   withoutLedgers,
 } from './topic-metadata.ts';
-import type { UnreadableLedger } from './survey.ts';
 
 export interface GiveUpPorts {
   readonly read: ReadZnodes;

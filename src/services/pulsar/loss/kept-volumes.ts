@@ -1,14 +1,14 @@
 /** Mounts a lost host's volumes, and finds a bookie's directories on them. */
 import { basename, dirname, resolve } from 'node:path';
 import type { ServicePorts } from '../../../engine/profile/profile.ts';
-import { OperatorError } from '../../../model/errors.ts';
 import type { Files } from '../../../host/files/port.ts';
+import { OperatorError } from '../../../model/errors.ts';
 import { markerName, parseMarker } from '../../common/marker.ts';
+import { type Cookie, parseCookie } from '../bookkeeper/cookie.ts';
 import type { ReadZnodes } from '../bookkeeper/copies/ledgers.ts';
 import { bookieIdOf } from '../bookkeeper/observed.ts';
 import { registryOf, registryPaths } from '../bookkeeper/registry.ts';
 import { isTorn } from '../torn.ts';
-import { type Cookie, parseCookie } from '../bookkeeper/cookie.ts';
 import type { KeptDirectory } from './kept-order.ts';
 
 export interface KeptHost {

@@ -4,9 +4,9 @@ import { quorumOf } from '../../../cluster/members/digest.ts';
 import type { ClusterEvaluation, Host, OverviewInput, ZoneRisk } from '../input.ts';
 import { arePlaced, crowded } from '../zones.ts';
 import { copiesIn, riskToCopies, unreadableText } from './copies.ts';
-import { outdatedServers } from './server-lists.ts';
 import { inCausalOrder, sharedCauses } from './order.ts';
 import { restartsOf, rollOf } from './restarts.ts';
+import { outdatedServers } from './server-lists.ts';
 import {
   answersLate,
   checksOf,

@@ -1,12 +1,13 @@
 /** Decides whether the ledgers can do without one bookie, for a restart or for good. Pure. */
-import { counted } from '../../../../lib/style.ts';
-import { workOf } from './pace.ts';
-import { conditionOf, hasLastCopyOn } from './standing.ts';
+
 import type { HookCondition } from '../../../../cluster/lifecycle/hook-wait.ts';
 import { describeWork } from '../../../../cluster/reports/ledgers.ts';
 import type { BaseFacts } from '../../../../engine/profile/profile.ts';
+import { counted } from '../../../../lib/style.ts';
 import type { Observed } from '../observed.ts';
-import { copiesOf, ledgerViewOf, type Subject, groupsOn, isConclusive, type LedgerView } from './view.ts';
+import { workOf } from './pace.ts';
+import { conditionOf, hasLastCopyOn } from './standing.ts';
+import { copiesOf, groupsOn, isConclusive, type LedgerView, ledgerViewOf, type Subject } from './view.ts';
 
 /** Whether missing copies can be made only once this read-only bookie takes writes, which its new settings may bring about. */
 const isOnlyTarget = ({ registry, groups = [], standingOf }: LedgerView, id: string): boolean =>
