@@ -9,7 +9,7 @@ import { shareOf } from '../../../src/services/pulsar/bookkeeper/ledger.ts';
 import { placed, rackOf, racksIn, racksPath } from '../../../src/services/pulsar/bookkeeper/racks.ts';
 import { messageCanary } from '../../../src/services/pulsar/broker/canary.ts';
 import { commandOf, types } from '../../../src/services/pulsar/broker/commands.ts';
-import { readEnsembles } from '../../../src/services/pulsar/broker/namespaces.ts';
+import { ensemblesIn } from '../../../src/services/pulsar/broker/namespaces.ts';
 import { brokerIn, brokerPath } from '../../../src/services/pulsar/broker/observed.ts';
 import {
   backlogsIn,
@@ -20,6 +20,7 @@ import {
 import { withoutLedgers } from '../../../src/services/pulsar/loss/topic-metadata.ts';
 import { decodeMessage, encodeMessage } from '../../../src/services/pulsar/protobuf.ts';
 import { routeThrough } from '../../../src/services/pulsar/proxy/canary.ts';
+import { readPolicies } from '../../../src/services/pulsar/tenants/read.ts';
 import { readConf, readMntr, readSrvr } from '../../../src/services/pulsar/zookeeper/four-letter-commands.ts';
 import { int, sized } from '../../../src/services/pulsar/zookeeper/session.ts';
 import { type Walk, walkAt } from '../../../src/services/pulsar/zookeeper/walk.ts';
@@ -151,7 +152,8 @@ export const pulsarTargets: Targets = {
   'broker: policies': {
     samples: [{ persistence: { bookkeeperEnsemble: 3 } }],
     read: async (input) =>
-      (await readEnsembles(async () => znode('/admin/policies/a/b', input), ['a/b']))?.size,
+      ensemblesIn((await readPolicies(async () => znode('/admin/policies/a/b', input), ['a/b'])) ?? new Map())
+        .size,
   },
   'broker: statistics': {
     samples: [

@@ -12,12 +12,13 @@ import { processStartVerdict } from '../../common/verdict-start.ts';
 import { versionsVerdict } from '../../common/versions.ts';
 import { type Stored, storeCanaries } from '../bookkeeper/canary.ts';
 import { checkSettings } from '../java/settings.ts';
-import { type ReadMore, readMore } from '../zookeeper/reach.ts';
+import { checkTenants } from '../tenants/check.ts';
+import { readMore } from '../zookeeper/reach.ts';
 import { evaluateZookeeper } from '../zookeeper/verdict-reach.ts';
 import { messageCanary } from './canary.ts';
 import { canaryTopics } from './canary-topics.ts';
 import { checkOwnTopics, evaluateSurveys, surveyAll } from './check-topics.ts';
-import { listNamespaces, readEnsembles } from './namespaces.ts';
+import { ensemblesIn, listNamespaces } from './namespaces.ts';
 import { observeBroker, ownCanary } from './observe.ts';
 import { brokerIn, brokerPath, metadataOf, type Observed } from './observed.ts';
 import { type BrokerOptions, clusterOf } from './options.ts';
@@ -57,12 +58,17 @@ const tryBookies = (
 const versionsOf = ({ service }: Input, base: BaseFacts, { version }: Observed): CheckVerdict =>
   versionsVerdict(service, base, lastKnown(version)?.value);
 
-const readNamespaces = async (read: ReadMore, { zookeeper }: Observed) => {
+const readNamespaces = async (
+  input: Input,
+  base: BaseFacts,
+  { zookeeper }: Observed,
+  { files, lines }: ServicePorts,
+  ctx: CallContext,
+) => {
+  const read = readMore(lines, zookeeper, ctx);
   const namespaces = await listNamespaces(read, zookeeper.nodes);
-  return {
-    orphaned: namespaces?.orphaned,
-    ensembles: namespaces && (await readEnsembles(read, namespaces.known)),
-  };
+  const { stored, verdicts } = await checkTenants(input, base, { read, files }, { zookeeper, namespaces });
+  return { orphaned: namespaces?.orphaned, ensembles: stored && ensemblesIn(stored), tenants: verdicts };
 };
 
 const repeater = new CanaryRepeater();
@@ -98,11 +104,11 @@ export const check: Check<BrokerOptions> = (input, base, ports, ctx) =>
   timed(input.service, async () => {
     const observed = await observeBroker(input, base, ports, ctx);
     // Reading the jar takes this process's time, so it is done while the broker works.
-    const [canary, { orphaned, ensembles }, settings, topics] = await Promise.all([
+    const [canary, { orphaned, ensembles, tenants }, settings, topics] = await Promise.all([
       repeater.ask(base.host.machineId, ports.lines, (lines) =>
         ownCanary(input, base, observed, { ...ports, lines }, ctx),
       ),
-      readNamespaces(readMore(ports.lines, observed.zookeeper, ctx), observed),
+      readNamespaces(input, base, observed, ports, ctx),
       checkSettings(ports.files, placesOf(input.options), keysIn, input.options.settings),
       checkOwnTopics({ base, lines: ports.lines, ctx }, observed),
     ]);
@@ -114,6 +120,7 @@ export const check: Check<BrokerOptions> = (input, base, ports, ctx) =>
       // On a broker that is slow or held up, any topic looks stuck.
       ...(isHeldUp || canary.delay !== undefined ? [] : topics),
       ...settings,
+      ...tenants,
     ];
   });
 
@@ -135,11 +142,11 @@ export const cluster: Check<BrokerOptions> = (input, base, ports, ctx) =>
           : await messageCanary(ports.lines, broker, trial, ctx);
       return { name, canary: byOwnToken(input.options, canary), answers: answersOf(hosts, name) };
     });
-    const [brokers, topics, stored, { orphaned, ensembles }] = await Promise.all([
+    const [brokers, topics, stored, { orphaned, ensembles, tenants }] = await Promise.all([
       Promise.all(asked),
       surveyAll({ base, lines: ports.lines, ctx }, nodes, names),
       tryBookies(input, base, observed, ports, ctx),
-      readNamespaces(read, observed),
+      readNamespaces(input, base, observed, ports, ctx),
     ]);
     const dependencies = dependenciesOf(input, observed, stored);
     const hindrances = { denied: deniedBecause(base), cause: dependencyFault(dependencies) };
@@ -154,6 +161,7 @@ export const cluster: Check<BrokerOptions> = (input, base, ports, ctx) =>
       evaluateEnsembles(dependencies, ensembles),
       orSlow(evaluateMessages(dependencies.metadata && brokers, hosts, hindrances), hangs),
       ...evaluateSurveys(dependencies.metadata && topics, hindrances),
+      ...tenants,
       versionsOf(input, base, observed),
     ];
   });

@@ -1,6 +1,8 @@
 /** Reads the namespaces and their policies. Brokers answer TopicNotFound for all topics of a namespace that has lost them. */
-import { batches } from '../../../lib/batches.ts';
-import { isFields, parseJson } from '../../../lib/json.ts';
+
+import { isFields } from '../../../lib/json.ts';
+import { systemTenants } from '../tenants/options.ts';
+import type { Stored } from '../tenants/policies.ts';
 import type { ReadMore } from '../zookeeper/reach.ts';
 import type { ZnodePaths, Znodes } from '../zookeeper/znodes.ts';
 
@@ -8,8 +10,6 @@ const topics = '/managed-ledgers';
 const policies = '/admin/policies';
 /** Where a topic is whose name has no namespace. */
 const preset = 'public/default';
-/** Their namespaces belong to brokers, and have no policies. */
-const ownTenants = ['pulsar', 'sla-monitor'];
 
 export const namespacePaths: ZnodePaths = {
   data: [`${topics}/${preset}`, `${policies}/${preset}`],
@@ -23,6 +23,8 @@ export const orphanedPreset = ({ data }: Znodes): readonly string[] =>
 export interface Namespaces {
   /** Those with policies. */
   readonly known: readonly string[];
+  /** Those that have had a topic. */
+  readonly used: readonly string[];
   readonly orphaned: readonly string[];
 }
 
@@ -32,7 +34,7 @@ export const listNamespaces = async (
   top: Znodes | undefined,
 ): Promise<Namespaces | undefined> => {
   const tenantsIn = (folder: string): readonly string[] =>
-    (top?.children[folder] ?? []).filter((tenant) => folder === policies || !ownTenants.includes(tenant));
+    (top?.children[folder] ?? []).filter((tenant) => folder === policies || !systemTenants.includes(tenant));
   const children = [topics, policies].flatMap((folder) =>
     tenantsIn(folder).map((tenant) => `${folder}/${tenant}`),
   );
@@ -43,30 +45,19 @@ export const listNamespaces = async (
       .flatMap((tenant) => (nodes.children[`${folder}/${tenant}`] ?? []).map((name) => `${tenant}/${name}`))
       .toSorted();
   const known = new Set(namesIn(policies));
-  return { known: [...known], orphaned: namesIn(topics).filter((name) => !known.has(name)) };
+  const used = namesIn(topics);
+  return { known: [...known], used, orphaned: used.filter((name) => !known.has(name)) };
 };
 
 /** By namespace: over how many bookies its topics are spread. Only those that set it. */
 export type Ensembles = ReadonlyMap<string, number>;
 
-/** Policies have one or two kB, and an answer may have 4 MiB. */
-const perSession = 500;
-
-/** Reads the ensemble size of each namespace; undefined if ZooKeeper does not answer. */
-export const readEnsembles = async (
-  read: ReadMore,
-  namespaces: readonly string[],
-): Promise<Ensembles | undefined> => {
+export const ensemblesIn = (stored: Stored): Ensembles => {
   const found = new Map<string, number>();
-  for (const some of batches(namespaces, perSession)) {
-    const nodes = await read({ data: some.map((name) => `${policies}/${name}`) });
-    if (nodes === undefined) return undefined;
-    for (const name of some) {
-      const policy = parseJson(nodes.data[`${policies}/${name}`] ?? '');
-      const persistence = isFields(policy) ? policy['persistence'] : undefined;
-      const size = isFields(persistence) ? persistence['bookkeeperEnsemble'] : undefined;
-      if (typeof size === 'number') found.set(name, size);
-    }
+  for (const [name, policy] of stored) {
+    const persistence = isFields(policy) ? policy['persistence'] : undefined;
+    const size = isFields(persistence) ? persistence['bookkeeperEnsemble'] : undefined;
+    if (typeof size === 'number') found.set(name, size);
   }
   return found;
 };

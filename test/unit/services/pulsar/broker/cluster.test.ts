@@ -92,6 +92,7 @@ describe('a cluster', () => {
       topics: 'pass: none stuck',
       quotas: 'pass: none blocked',
       ensembles: 'pass: each has',
+      retention: 'pass: each namespace has a retention',
       versions: 'pass: 4.0.8',
     });
   });
