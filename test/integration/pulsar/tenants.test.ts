@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { JsonObject } from '../../../src/model/json.ts';
 import { tokenPlugin } from '../../../src/services/pulsar/security/desired-settings.ts';
 import { testHost } from '../../support/builders/host.ts';
-import { pulsarClient, startCluster } from '../../support/pulsar/cluster.ts';
+import { pulsarClient, startCluster, wellAt } from '../../support/pulsar/cluster.ts';
 import { pulsarHome } from '../../support/pulsar/distribution.ts';
 import { prepareIssuer } from '../../support/pulsar/issuer.ts';
 import type { Lab } from '../../support/pulsar/lab.ts';
@@ -79,6 +79,7 @@ beforeAll(async () => {
   configureAll(lab, ['broker'], { tokens, ensemble: 1, write_quorum: 1, ack_quorum: 1 });
   configureAll(lab, ['pulsar-client'], { role: 'admin' });
   declare({ orders });
+  await wellAt(lab);
   await settle();
 }, 600_000);
 afterAll(() => Promise.all([lab.stop(), cli.remove()]));

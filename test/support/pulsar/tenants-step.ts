@@ -10,13 +10,13 @@ import { authority, change, journey, yamlOf } from './journey.ts';
 import { restartsOf } from './rolls.ts';
 
 /** Writes the host's file with the namespace shop/orders. The agent does not reload it. */
-export const declareOn = async (host: Host, orders: object): Promise<void> => {
+const declareOn = async (host: Host, orders: object): Promise<void> => {
   const file = parse(yamlOf(journey.wanted));
   file.services.broker.options.tenants = { shop: { namespaces: { orders } } };
   await host.writeFile('/etc/hostkeel/agent.yaml', stringify(file));
 };
 
-export const reload = (host: Host) => host.run(['systemctl', 'reload', 'hostkeel'], { timeoutMs: 180_000 });
+const reload = (host: Host) => host.run(['systemctl', 'reload', 'hostkeel'], { timeoutMs: 180_000 });
 
 const asking = `fetch(process.argv[1], { headers: { authorization: 'Bearer ' + process.env.TOKEN } })
   .then(({ status }) => process.stdout.write(String(status)))`;

@@ -6,6 +6,7 @@ import { absolute, memory, port, restartHung, settings, user } from '../../commo
 import { limitProblems } from '../java/message-size.ts';
 import { commonProblems, java, version } from '../java/options.ts';
 import { tls, tokens } from '../security/options.ts';
+import { tenantsOption } from '../tenants/options.ts';
 import { serversOption, serversProblems } from '../zookeeper/servers.ts';
 import { boundProblems } from './bounds.ts';
 import { listenerProblems, listenersOption } from './listeners.ts';
@@ -36,6 +37,7 @@ export const optionsSchema = z.strictObject({
   tls_port: port(6651).describe("the broker's port for pulsar+ssl:// clients, if tls is set"),
   tls_web_port: port(8443).describe("the broker's HTTPS port, if tls is set"),
   tokens,
+  tenants: tenantsOption,
   listeners: listenersOption,
   functions: z.boolean().default(false).describe('runs the worker of Pulsar Functions inside the broker'),
   ensemble: copies().describe('the number of bookies over which a ledger is spread'),

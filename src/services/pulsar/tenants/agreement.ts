@@ -2,14 +2,14 @@
  * Every broker's agent corrects tenants, and they get a new configuration at different times. So none changes what exists while
  * another declares it differently. Pure.
  */
-import type { BaseFacts } from '../../../engine/profile/profile.ts';
+import type { BaseFacts, ProfileInput } from '../../../engine/profile/profile.ts';
 import { sha256 } from '../../../lib/sha256.ts';
 import { isUnobserved } from '../../../model/report.ts';
 import { declaredReport } from '../../common/declared/agreement.ts';
-import { clusterOf } from '../broker/options.ts';
+import { type BrokerOptions, clusterOf } from '../broker/options.ts';
 import { isAt } from '../broker/verdict-messages.ts';
 import { type Change, changesOf } from './changes.ts';
-import { type Input, namespacesOf, type Tenants } from './options.ts';
+import { namespacesOf, type Tenants } from './options.ts';
 import { policiesOf, type Stored, sorted } from './policies.ts';
 
 const idOf = (declaration: unknown): string => sha256(JSON.stringify([declaration])).slice(0, 8);
@@ -36,7 +36,7 @@ export const versionsOf = (tenants: Tenants = {}): Ids => {
 
 /** The changes, each with the reason why it has to wait, if any. `brokers`: those registered in ZooKeeper. */
 export const changesWithObjections = (
-  input: Input,
+  input: ProfileInput<BrokerOptions>,
   { peers }: Pick<BaseFacts, 'peers'>,
   brokers: readonly string[],
   stored: Stored,

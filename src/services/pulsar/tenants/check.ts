@@ -1,11 +1,11 @@
 /** Reads the policies of all namespaces for the broker's checks, and evaluates those about tenants. */
-import type { BaseFacts, ServicePorts } from '../../../engine/profile/profile.ts';
+import type { BaseFacts, ProfileInput, ServicePorts } from '../../../engine/profile/profile.ts';
 import { heading } from '../../common/desired-files.ts';
 import { brokersPath } from '../broker/observed.ts';
+import type { BrokerOptions } from '../broker/options.ts';
 import { placesOf } from '../broker/places.ts';
 import { parseProperties } from '../java/properties.ts';
 import type { Reached, ReadMore } from '../zookeeper/reach.ts';
-import type { Input } from './options.ts';
 import { readPolicies } from './read.ts';
 import { evaluateTenants } from './verdicts.ts';
 
@@ -15,7 +15,7 @@ interface Listed {
 }
 
 export const checkTenants = async (
-  input: Input,
+  input: ProfileInput<BrokerOptions>,
   base: BaseFacts,
   { read, files }: { readonly read: ReadMore } & Pick<ServicePorts, 'files'>,
   { zookeeper, namespaces }: Listed,

@@ -1,14 +1,14 @@
 /** The stages that change the declared tenants and namespaces, through this host's broker. Pure. */
+import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { DesiredStage, Want } from '../../../model/want.ts';
 import { differenceStages } from '../../common/declared/stages.ts';
 import { some } from '../../common/declared/verdict.ts';
 import { sideStage } from '../../common/desired-stage.ts';
 import { metadataOf, type Observed } from '../broker/observed.ts';
-import { clusterOf } from '../broker/options.ts';
+import { type BrokerOptions, clusterOf } from '../broker/options.ts';
 import { changesWithObjections } from './agreement.ts';
 import type { Change } from './changes.ts';
-import type { Input } from './options.ts';
 import type { Stored } from './policies.ts';
 
 const timeoutMs = 15_000;
@@ -43,7 +43,7 @@ const laterStages = (service: string, later: readonly Change[]): readonly Desire
 };
 
 export const tenantStages = (
-  input: Input,
+  input: ProfileInput<BrokerOptions>,
   facts: Facts,
   { admin, version, zookeeper }: Observed,
   stored: Stored,

@@ -1,21 +1,20 @@
-/** Gives the broker's profile the option `tenants`. Its verdicts come from the broker's check, which reads all policies anyway. */
+/** Makes the broker's profile act on its option `tenants`. Its verdicts come from the broker's check, which reads all policies anyway. */
 import type { Profile } from '../../../engine/profile/profile.ts';
 import { declaredReport } from '../../common/declared/agreement.ts';
 import type { Observed } from '../broker/observed.ts';
-import { type BrokerOptions, optionsSchema } from '../broker/options.ts';
+import type { BrokerOptions } from '../broker/options.ts';
 import { readMore } from '../zookeeper/reach.ts';
 import { versionsOf } from './agreement.ts';
 import { tenantStages } from './desired.ts';
-import { namespacesOf, type Options, tenantsOption } from './options.ts';
+import { namespacesOf } from './options.ts';
 import type { Stored } from './policies.ts';
 import { readPolicies } from './read.ts';
 import { tenantProblems } from './validate.ts';
 
 export const withTenants = <Seen extends Observed>(
   profile: Profile<BrokerOptions, Seen>,
-): Profile<Options, Seen & { readonly policies?: Stored | undefined }> => ({
+): Profile<BrokerOptions, Seen & { readonly policies?: Stored | undefined }> => ({
   ...profile,
-  options: optionsSchema.extend({ tenants: tenantsOption }),
   validate: (input) => [...profile.validate(input), ...tenantProblems(input.options)],
   observe: async (input, base, ports, ctx) => {
     const [{ tenants }, seen] = [input.options, await profile.observe(input, base, ports, ctx)];

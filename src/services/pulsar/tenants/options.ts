@@ -1,10 +1,8 @@
 /** The broker's option `tenants`. Its quantities are parsed into Pulsar's units. Pure. */
 import * as z from 'zod';
 import { parsed } from '../../../config/values.ts';
-import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import { parseDuration, parseSize } from '../../../lib/quantity.ts';
 import { mib } from '../../common/options.ts';
-import type { BrokerOptions } from '../broker/options.ts';
 import { role } from '../security/options.ts';
 
 export const unlimited = -1;
@@ -74,8 +72,6 @@ export const tenantsOption = z
 
 export type Namespace = z.output<typeof namespace>;
 export type Tenants = z.output<typeof tenantsOption>;
-export type Options = BrokerOptions & { readonly tenants?: Tenants };
-export type Input = ProfileInput<Options>;
 
 /** `name`: `TENANT/NAMESPACE`. */
 export const namespacesOf = (tenants: Tenants = {}) =>

@@ -1,6 +1,7 @@
 /** The mistakes in `tenants` that its schema cannot express. Pure. */
 import type { Settings } from '../../common/options.ts';
-import { type Namespace, namespacesOf, type Options, systemTenants, unlimited } from './options.ts';
+import type { BrokerOptions } from '../broker/options.ts';
+import { type Namespace, namespacesOf, systemTenants, unlimited } from './options.ts';
 import { fits, policiesOf, type Quota } from './policies.ts';
 
 /** Of tenants, and of namespaces. An id of each is in the status that agents send each other. */
@@ -30,7 +31,7 @@ const namespaceProblems = (declared: Namespace, settings: Settings): readonly (s
   ];
 };
 
-export const tenantProblems = ({ tenants = {}, settings }: Options): readonly string[] => {
+export const tenantProblems = ({ tenants = {}, settings }: BrokerOptions): readonly string[] => {
   const all = { tenants: Object.keys(tenants), namespaces: namespacesOf(tenants) };
   return [
     ...Object.entries(all).map(

@@ -1,11 +1,12 @@
 /** The broker's checks `declared` and `retention`. Pure. */
-import type { BaseFacts } from '../../../engine/profile/profile.ts';
+import type { BaseFacts, ProfileInput } from '../../../engine/profile/profile.ts';
 import { docPage } from '../../../model/remedies.ts';
 import { type CheckVerdict, defineCheck } from '../../common/check-verdict.ts';
 import { notSeen, some, verdictOn } from '../../common/declared/verdict.ts';
 import type { Settings } from '../../common/options.ts';
+import type { BrokerOptions } from '../broker/options.ts';
 import { changesWithObjections } from './agreement.ts';
-import { type Input, namespacesOf, systemTenants } from './options.ts';
+import { namespacesOf, systemTenants } from './options.ts';
 import { keepsNothing, policiesSchema, type Stored } from './policies.ts';
 
 export interface Found {
@@ -18,7 +19,11 @@ export interface Found {
   readonly settings: Settings;
 }
 
-const declaredVerdict = (input: Input, base: BaseFacts, { stored, brokers }: Found): CheckVerdict => {
+const declaredVerdict = (
+  input: ProfileInput<BrokerOptions>,
+  base: BaseFacts,
+  { stored, brokers }: Found,
+): CheckVerdict => {
   const changes = stored && changesWithObjections(input, base, brokers, stored);
   return {
     ...(changes === undefined
@@ -39,7 +44,11 @@ const say = defineCheck(
 const retentionOnly = policiesSchema.pick({ retention_policies: true });
 
 /** It always passes, because keeping nothing is Pulsar's default. It warns where that matters, and nobody has chosen it. */
-const retentionVerdict = ({ options }: Input, stored: Stored, { used, settings }: Found): CheckVerdict => {
+const retentionVerdict = (
+  { options }: ProfileInput<BrokerOptions>,
+  stored: Stored,
+  { used, settings }: Found,
+): CheckVerdict => {
   const preset = {
     retentionTimeInMinutes: Number(settings['defaultRetentionTimeInMinutes'] ?? 0),
     retentionSizeInMB: Number(settings['defaultRetentionSizeInMB'] ?? 0),
@@ -62,7 +71,11 @@ const retentionVerdict = ({ options }: Input, stored: Stored, { used, settings }
   };
 };
 
-export const evaluateTenants = (input: Input, base: BaseFacts, found: Found): readonly CheckVerdict[] => [
+export const evaluateTenants = (
+  input: ProfileInput<BrokerOptions>,
+  base: BaseFacts,
+  found: Found,
+): readonly CheckVerdict[] => [
   ...(input.options.tenants === undefined ? [] : [declaredVerdict(input, base, found)]),
   ...(found.stored === undefined ? [] : [retentionVerdict(input, found.stored, found)]),
 ];
