@@ -150,6 +150,16 @@ export interface SlotEntry {
   readonly at: string;
 }
 
+/** The defaults that a Pulsar cluster got when it formed. */
+export type PulsarOrigin = {
+  /** Their generation; 0 for a cluster of an earlier release. */
+  readonly defaults: number;
+  /** Servers without the option have TLS. */
+  readonly tls: boolean;
+  /** Why they have none. */
+  readonly because?: string;
+};
+
 /** A claim of a task that runs once per cluster. The highest epoch counts. The next is claimed when the holder is gone. */
 export interface OnceEntry {
   readonly v: 1;
@@ -157,6 +167,8 @@ export interface OnceEntry {
   readonly epoch: number;
   readonly instance: string;
   readonly at: string;
+  /** The result, if the task was to decide this. */
+  readonly origin?: PulsarOrigin;
 }
 
 /** An operator's order that the cluster begin again from a backup. */

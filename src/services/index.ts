@@ -14,6 +14,7 @@ import { placesOf as brokerPlaces } from './pulsar/broker/places.ts';
 import { pulsarClientProfile } from './pulsar/client/index.ts';
 import { confOf } from './pulsar/client/observe.ts';
 import { versioned } from './pulsar/java/versioned.ts';
+import { markingOrigin } from './pulsar/origin/marking.ts';
 import { pulsarProxyProfile } from './pulsar/proxy/index.ts';
 import { placesOf as proxyPlaces, unitName as proxyUnit } from './pulsar/proxy/places.ts';
 import { secured } from './pulsar/security/secured.ts';
@@ -42,7 +43,9 @@ export const profiles: readonly AnyProfile[] = [
   ),
   binder(
     versioned(
-      secured(withMetadataRules(bookkeeperProfile, { unit: () => bookieUnit }), { homeOf: bookiePlaces }),
+      secured(withMetadataRules(markingOrigin(bookkeeperProfile), { unit: () => bookieUnit }), {
+        homeOf: bookiePlaces,
+      }),
     ),
   ),
   binder(

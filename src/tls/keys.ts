@@ -27,6 +27,10 @@ export const idOf = (key: Secret): string => hmac(key, 'id').toString('hex').sli
 export const tlsSeedFrom = (peer: Secret): Secret =>
   secretFor('tls', Buffer.from(hkdfSync('sha256', openSecret(peer), '', 'hostkeel tls', 32)).toString('hex'));
 
+/** The same for `pulsar-tls`, from that seed. It is another authority, so that no broker can pose as a database. */
+export const pulsarSeedFrom = (tls: Secret): Secret =>
+  secretFor('pulsar-tls', hmac(tls, 'hostkeel pulsar-tls').toString('hex'));
+
 /** The private key in a text: PEM, or PKCS #8 in base64. */
 export const signingKeyIn = (text: Secret): KeyObject | undefined => {
   try {

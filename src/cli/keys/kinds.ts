@@ -34,7 +34,7 @@ export const newValue = ({ bytes, mixed }: KeyKind): string =>
 const kinds: { readonly [key: string]: KeyKind } = {
   peer: { bytes: 32, agentsOnly: true },
   tls: {
-    restarts: 'Orchestrator',
+    restarts: 'Orchestrator or Pulsar',
     bytes: 32,
     task: 'give clients that verify the server both authorities, which agent authority prints',
   },

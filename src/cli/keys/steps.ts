@@ -10,7 +10,7 @@ import { strongValue } from '../../model/key-strength.ts';
 import { docPage } from '../../model/remedies.ts';
 import { deriveSecret, keepOne, Secret, type SecretBundle } from '../../model/secret.ts';
 import { maxSecretBytes, parseBundle } from '../../providers/secrets/parse.ts';
-import { isOfKeyPair, tlsSeedFrom } from '../../tls/keys.ts';
+import { isOfKeyPair, pulsarSeedFrom, tlsSeedFrom } from '../../tls/keys.ts';
 import { type KeyKind, newValue } from './kinds.ts';
 
 export type Step = 'add' | 'swap' | 'remove';
@@ -34,6 +34,8 @@ const derivedKeys = (key: string, { credentials }: SecretBundle): Entries => {
   const [peer, topology] = [credentials['peer']?.password, credentials['orchestrator']?.password];
   if ((key === 'peer' || key === 'tls') && peer && !credentials['tls'])
     return { tls: reveal([tlsSeedFrom(peer)]) };
+  const tls = credentials['tls']?.password ?? (peer && tlsSeedFrom(peer));
+  if (key === 'pulsar-tls' && tls && !credentials[key]) return { [key]: reveal([pulsarSeedFrom(tls)]) };
   const api = 'orchestrator-api';
   return (key === 'orchestrator' || key === api) && topology && !credentials[api]
     ? { [api]: { username: 'hostkeel', password: reveal([deriveSecret(topology, api)]) } }

@@ -146,4 +146,12 @@ export const isSlot = entryGuard<SlotEntry>({
   at: line,
 });
 
-export const isOnce = entryGuard<OnceEntry>({ service, epoch: positive, instance, at: line });
+export const pulsarOrigin = z.object({ defaults: count, tls: z.boolean(), because: text.exactOptional() });
+
+export const isOnce = entryGuard<OnceEntry>({
+  service,
+  epoch: positive,
+  instance,
+  at: line,
+  origin: pulsarOrigin.exactOptional(),
+});

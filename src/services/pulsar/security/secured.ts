@@ -17,6 +17,7 @@ import { heading } from '../../common/desired-files.ts';
 import { ownStage } from '../../common/desired-stage.ts';
 import type { Settings } from '../../common/options.ts';
 import { unitPlaces } from '../../common/places.ts';
+import { type SeenOrigin, withOrigin } from '../origin/with-origin.ts';
 import { givenFor, secure } from './desired.ts';
 import type { Given } from './given.ts';
 import { type Goal, goalOf, secretKeysOf, sharedLinksOf } from './goal.ts';
@@ -130,7 +131,7 @@ const checking =
     return verdicts.some((one) => one.check === 'drained') ? verdicts : [...verdicts, ...own];
   };
 
-export const secured = <O extends Securable, Seen extends object>(
+const withSecurity = <O extends Securable, Seen extends object>(
   profile: Profile<O, Seen>,
   layout: SecuredLayout<O>,
 ): Profile<O, Seen & { readonly security?: Security }> => ({
@@ -185,3 +186,9 @@ export const secured = <O extends Securable, Seen extends object>(
   check: checking(layout, profile.check, 'local'),
   ...(profile.cluster && { cluster: checking(layout, profile.cluster, 'cluster') }),
 });
+
+export const secured = <O extends Securable, Seen extends object>(
+  profile: Profile<O, Seen>,
+  layout: SecuredLayout<O>,
+): Profile<O, Seen & { readonly security?: Security } & SeenOrigin> =>
+  withOrigin(withSecurity(profile, layout), layout.homeOf);

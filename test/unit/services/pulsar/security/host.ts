@@ -4,10 +4,12 @@ import type { ServicePorts } from '../../../../../src/engine/profile/profile.ts'
 import { reveal } from '../../../../../src/host/reveal.ts';
 import type { Facts } from '../../../../../src/model/facts.ts';
 import type { JsonObject } from '../../../../../src/model/json.ts';
+import { withNotes } from '../../../../../src/model/note.ts';
 import { known, unknown } from '../../../../../src/model/reading.ts';
 import { emptyState } from '../../../../../src/model/state.ts';
 import type { UnitState } from '../../../../../src/model/units.ts';
 import { profiles } from '../../../../../src/services/index.ts';
+import { earlier, originNote } from '../../../../../src/services/pulsar/origin/origin.ts';
 import { secretFor } from '../../../../../src/tls/keys.ts';
 import { configOf } from '../../../../support/builders/bookkeeper.ts';
 import { unit } from '../../../../support/builders/broker.ts';
@@ -22,7 +24,7 @@ export const day = 86_400_000;
 const all = ['peer', 'pulsar-tls', 'pulsar-tokens'];
 export const closed = { tls: { plain: 'closed' }, tokens: { anonymous: 'refused' } };
 
-/** The only such server of its cluster. Its process starts with the first files, and is never restarted. */
+/** The only such server of an existing cluster. Its process starts with the first files, and is never restarted. */
 export const securedHost = (
   profile: string,
   file: string,
@@ -31,7 +33,8 @@ export const securedHost = (
   others: readonly string[] = [],
 ) => {
   const files = new FakeFiles(new FakeClock()).put('/usr/bin/java', '').put('/opt/pulsar/lib', '');
-  const host = { files, state: emptyState, wall: 20_400 * day, process: unit() as UnitState };
+  const state = withNotes(emptyState, originNote(profile).write({ origin: earlier }));
+  const host = { files, state, wall: 20_400 * day, process: unit() as UnitState };
   const units = { states: async () => [host.process] };
   const ports = { files, units, lines: new FakeLines(), http: new FakeHttp() } as unknown as ServicePorts;
   /** `keys`: those of the secret, if it can be read. */
