@@ -94,7 +94,9 @@ const foreignVolumeRefusal = (
   const volume = other.marker.kind === 'ok' ? other.marker.value.volume : undefined;
   if (volume === marker.volume || (volume === undefined && !used)) return undefined;
   return refuse(
-    `${other.path} ${volume === undefined ? 'has no marker' : `belongs to volume ${volume}`}, and the data in ${main.path} to volume ${marker.volume}`,
+    volume === undefined
+      ? `${other.path} has no marker, so it is not the volume that belongs to the data in ${main.path}`
+      : `${other.path} belongs to volume ${volume}, and the data in ${main.path} to volume ${marker.volume}`,
     remedy(other.path),
   );
 };
