@@ -10,6 +10,13 @@ export interface JobResult {
   readonly journal: readonly string[];
 }
 
+/** A text, and the span in which to look for it, in ms since the Unix epoch. */
+export interface LogSearch {
+  readonly text: string;
+  readonly since: number;
+  readonly until: number;
+}
+
 /** The service manager. */
 export interface Units {
   /** All of them in one call. A name that systemd does not know has `load: 'not-found'`. */
@@ -25,4 +32,6 @@ export interface Units {
   disable(unit: string, ctx: CallContext): Promise<void>;
   daemonReload(ctx: CallContext): Promise<void>;
   journal(unit: string, lines: number, ctx: CallContext): Promise<readonly string[]>;
+  /** When the unit last logged the text, if it did. Rejects if the search did not finish. Absent where no log is kept. */
+  lastLogged?(unit: string, search: LogSearch, ctx: CallContext): Promise<number | undefined>;
 }

@@ -27,6 +27,30 @@ const journalBy =
     return result.stdout.split('\n').filter((line) => line.trim() !== '');
   };
 
+const lastLoggedBy =
+  (processes: Processes): NonNullable<Units['lastLogged']> =>
+  async (unit, { text, since, until }, ctx) => {
+    const argv = [
+      'journalctl',
+      '--no-pager',
+      '--quiet',
+      '--output=short-unix',
+      '--reverse',
+      '--lines=1',
+      `--since=@${(since / 1000).toFixed(3)}`,
+      `--until=@${(until / 1000).toFixed(3)}`,
+      `--grep=${text.replaceAll(/[^\w ]/g, '\\$&')}`,
+      `--unit=${unit}`,
+    ];
+    const { code, stdout, stderr } = await processes.run(argv, {}, bounded(ctx));
+    const seconds = /^\d+\.\d+/m.exec(stdout)?.[0];
+    if (seconds !== undefined) return Math.floor(Number(seconds) * 1000);
+    // Without a match it exits with 1. It also warns of each file that a power loss has torn.
+    const errors = stderr.replaceAll(/^.*ignoring file.*$/gim, '').trim();
+    if (code === 0 || (code === 1 && errors === '')) return undefined;
+    throw new Error(`the journal of ${unit} was not searched: ${errors || 'journalctl did not finish'}`);
+  };
+
 /** `bus`: asked before systemctl, and only to read. */
 export const systemdUnits = (processes: Processes, clock: Clock, bus?: Bus): Units => {
   const systemctl = systemctlBy(processes);
@@ -51,5 +75,6 @@ export const systemdUnits = (processes: Processes, clock: Clock, bus?: Bus): Uni
       await systemctl(['daemon-reload'], ctx);
     },
     journal,
+    lastLogged: lastLoggedBy(processes),
   };
 };

@@ -41,6 +41,18 @@ afterAll(async () => {
 let only: { readonly bus: Units; readonly systemctl: Units };
 
 const busAgrees: Part = () => {
+  it('finds when a unit last logged a text, within a span', async () => {
+    const since = Date.now();
+    await only.systemctl.start(fails, ctx);
+    const find = (unit: string, text: string, from = since) =>
+      only.systemctl.lastLogged?.(unit, { text, since: from, until: from + 600_000 }, ctx);
+    await expect.poll(() => find(fails, 'did not work'), { timeout: 20_000 }).toBeGreaterThanOrEqual(since);
+    expect(await find(fails, 'did n.t work')).toBeUndefined();
+    expect(await find(well, 'did not work')).toBeUndefined();
+    expect(await find(fails, 'did not work', Date.now() + 1)).toBeUndefined();
+    expect(await find(fails, 'did not work', since - 86_400_000)).toBeUndefined();
+  });
+
   it('the bus alone tells what systemctl tells, of units that run, failed, wait, are masked or missing', async () => {
     await only.systemctl.start(fails, ctx);
     const services = [well, fails, hangs, masked, missing, 'relay.service', 'systemd-journald.service'];

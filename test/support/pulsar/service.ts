@@ -1,6 +1,8 @@
 /** One service of a lab's host: its process is started as the rendered unit says, without systemd. */
 import { readFileSync } from 'node:fs';
 import type { BoundService } from '../../../src/engine/profile/bind.ts';
+import type { LogSearch } from '../../../src/host/units/port.ts';
+import type { Step } from '../../../src/model/step.ts';
 import type { UnitState } from '../../../src/model/units.ts';
 import type { UnitWant } from '../../../src/model/want.ts';
 import { unitPlaces } from '../../../src/services/common/places.ts';
@@ -23,6 +25,7 @@ export class LabService {
   readonly #others = new Map<string, ServerProcess>();
   /** Fingerprint of what the running server loaded. */
   #cold = '';
+  #startedAt = 0;
   #crash: Pick<UnitState, 'restarts' | 'startedAt'> | undefined;
   readonly #placed: (path: string) => string;
   readonly #log: string;
@@ -43,6 +46,7 @@ export class LabService {
     const { invocation, ...seen } = process?.state ?? new ServerProcess(name, [], '').state;
     const state = {
       ...seen,
+      ...(isMain && process?.running === true && { startedAt: this.#startedAt }),
       ...(isMain && this.#crash),
       invocation: isMain && this.starts > 0 ? `start-${this.starts}` : invocation,
     };
@@ -52,6 +56,17 @@ export class LabService {
   /** The last lines that it wrote. */
   journal(lines: number): readonly string[] {
     return this.process === undefined ? [] : readFileSync(this.#log, 'utf8').split('\n').slice(-lines);
+  }
+
+  /** A line of a stack trace has the time of the line that began it. */
+  lastLogged({ text, since, until }: LogSearch): number | undefined {
+    const log = this.process === undefined ? '' : readFileSync(this.#log, 'utf8');
+    if (!log.includes(text)) return undefined;
+    return log
+      .split(/^(?=\d{4}-\d\d-\d\dT)/m)
+      .filter((event) => event.includes(text))
+      .map((event) => Date.parse(event.slice(0, event.indexOf(' ')).replace(',', '.')))
+      .findLast((at) => at >= since && at <= until);
   }
 
   /** Files without which systemd would not start it; a lab does. */
@@ -73,19 +88,23 @@ export class LabService {
     made.start();
   }
 
-  async bring(want: UnitWant, mayRestart: boolean): Promise<void> {
+  /** `run` carries out the steps before a governed restart. */
+  async bring(want: UnitWant, mayRestart: boolean, run?: (step: Step) => Promise<void>): Promise<void> {
     if (want.name !== this.places.unitName) return this.#bringOther(want);
     if (!want.running) {
       await this.#stop();
       return;
     }
     const isRunning = this.process?.running === true;
-    const isOld = isRunning && want.cold !== this.#cold;
+    const isAgain = want.again?.canWait === true && want.again.restart === 'governed';
+    const isOld = isRunning && (want.cold !== this.#cold || isAgain);
     const may = want.restart === 'free' || mayRestart || (this.hasTurn && want.restart === 'governed');
     this.awaitsTurn = isOld && !may && want.restart === 'governed';
     this.heldBecause = isOld && !may && want.restart === 'held' ? want.restartBecause : undefined;
     this.hasTurn = false;
     if (isRunning && !(isOld && may)) return;
+    if (isRunning && want.restart === 'governed')
+      for (const step of want.beforeRestart ?? []) await run?.(step);
     await this.#stop();
     this.start(want.cold);
   }
@@ -113,6 +132,7 @@ export class LabService {
     this.process = new ServerProcess(unitName, this.#commandOf(unitPath), this.#log);
     this.process.start();
     this.#cold = cold;
+    this.#startedAt = Date.now();
     this.starts += 1;
     this.#crash = undefined;
   }
