@@ -5,6 +5,8 @@ export const bookieReport = declareReport('A bookie', {
   bookie: field.text('the id in its cookie'),
   holds: field.boolean('one of its volumes has a cookie; absent while they cannot be read'),
   doubt: field.flag('its copies may be damaged, and do not count'),
+  stalled: field.flag('it has rewritten all the damaged copies that it can for now, and some are left'),
+  unmendable: field.list('the first 100 of its ledgers with an entry that no bookie has any more'),
 });
 
 export const proxyReport = declareReport("Pulsar's proxy", {

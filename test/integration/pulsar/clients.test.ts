@@ -225,6 +225,8 @@ it('finds lost copies by asking for them', async () => {
   await restartBookie(() => {
     for (const log of gone) renameSync(join(current, `${log}.away`), join(current, log));
   });
+  const isVerified = async () => (await lab.verdicts(1, 'bookkeeper'))['ledgers']?.outcome === 'pass';
+  await lab.until('its copies are verified', isVerified, 200_000);
   await eventually(first, clients);
 }, 400_000);
 

@@ -89,6 +89,8 @@ export class LabHost {
         states: async (names) => names.flatMap((name) => this.services.flatMap((s) => s.stateOf(name) ?? [])),
         journal: async (unit, lines) =>
           this.services.find((s) => s.stateOf(unit) !== undefined)?.journal(lines) ?? [],
+        lastLogged: async (unit, search) =>
+          this.services.find((s) => s.stateOf(unit) !== undefined)?.lastLogged(search),
         commands: unexpected,
         start: unexpected,
         stop: unexpected,
@@ -224,7 +226,7 @@ export class LabHost {
     if (want.kind === 'file') this.#write(want.path, reveal(want.content));
     if (want.kind === 'absent') rmSync(this.#placed(want.path), { force: true });
     if (want.kind === 'do') await this.#do(want.step);
-    if (want.kind === 'unit') await service.bring(want, this.mayRestart);
+    if (want.kind === 'unit') await service.bring(want, this.mayRestart, (step) => this.#do(step));
   }
 
   async #do(step: Step): Promise<void> {

@@ -103,7 +103,7 @@ export const check: Check<BookkeeperOptions> = (input, base, ports, ctx) =>
       ...evaluateAll(input, base, observed, data.readOnly),
       listen,
       withDelay(evaluateStore(canary, input.options.journal, listen.outcome === 'pass'), canary.delay),
-      evaluateLedgers(data.sample, data.lacksLogs),
+      evaluateLedgers(data.sample, data.lacksLogs, observed),
       ...settings,
     ];
   });
@@ -125,7 +125,7 @@ export const cluster: Check<BookkeeperOptions> = (input, base, ports, ctx) =>
     ]);
     const own = data && [
       evaluateDisk(volumes, fullFrom(options), data.readOnly),
-      evaluateLedgers(data.sample, data.lacksLogs),
+      evaluateLedgers(data.sample, data.lacksLogs, observed),
     ];
     return [
       ...evaluateCluster(input, base, observed),

@@ -34,6 +34,9 @@ export interface FilesInput {
   readonly statsProvider: string | null;
 }
 
+/** How long a bookie may be away before its ledgers are copied, s. */
+export const recoveryDelay = 300;
+
 const configFile = (
   { options, base, servers, bookieId, address, statsProvider }: FilesInput,
   { config }: Places,
@@ -57,7 +60,7 @@ const configFile = (
       ...(statsProvider === null ? [] : [['statsProviderClass', statsProvider] as const]),
       ['autoRecoveryDaemonEnabled', true],
       // A restart loses no data. Without this delay, the other bookies would start re-replicating at once.
-      ['lostBookieRecoveryDelay', 300],
+      ['lostBookieRecoveryDelay', recoveryDelay],
       ...(options.layout === 'pulsar'
         ? [['reppDnsResolverClass', 'org.apache.pulsar.zookeeper.ZkBookieRackAffinityMapping'] as const]
         : []),
@@ -118,7 +121,7 @@ export const renderFiles = (input: FilesInput): readonly FileWant[] => {
 };
 
 /** A class of the distribution, and its arguments. */
-const toolCommand = (
+export const toolCommand = (
   options: BookkeeperOptions,
   memory: readonly string[],
   main: readonly string[],

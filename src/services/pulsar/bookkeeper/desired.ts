@@ -32,12 +32,14 @@ import { rackStages } from './desired-rack.ts';
 import { recoveryStages } from './desired-recovery.ts';
 import { baseSettings } from './desired-settings.ts';
 import { unitWant } from './desired-unit.ts';
+import { doubtStages, restartWhenDamaged } from './doubt/desired.ts';
 import { holderWants, isHolding } from './holders.ts';
 import { keptStages } from './kept/desired.ts';
 import { type BookieVolume, bookieIdOf, bookieOn, type Observed } from './observed.ts';
 import { type BookkeeperOptions, reservedBecause } from './options.ts';
 import { placesOf, unitName, volumesOf } from './places.ts';
 import { isRegistered, type Registry, registryOf } from './registry.ts';
+import { holdingRecovery } from './restart-hold.ts';
 import { usualStatsProvider } from './stats-provider.ts';
 
 /** Whether a host has bookie data. Its agent knows if the data was moved away; without its report, the role record decides. */
@@ -188,11 +190,12 @@ const withIdentity = (input: Input, facts: Facts, observed: Observed, at: Known)
   if (noted.length > 0) return [...files, ...noted];
   const unmarked = volumes.filter((volume) => volume.marker.kind === 'absent').map(({ path }) => path);
   const unit = unitWant(seen, id, volumes, files);
+  const mending = restartWhenDamaged(unit, input, facts, observed, registry);
   return [
     ...writeMarkers({ service, user }, unmarked, marker, 'a further directory of the same bookie'),
     ...files,
     leaving === undefined
-      ? restartWhenHung(unit, hangIn(input, observed), facts)
+      ? restartWhenHung(holdingRecovery(mending, input, facts, observed, id), hangIn(input, observed), facts)
       : { ...unit, restart: 'held', restartBecause: leaving },
     ...(leaving === undefined
       ? [...stayWants(input, facts, observed, id), ...afterStart(observed, id, registry)]
@@ -236,6 +239,7 @@ export const desired = (input: Input, facts: Facts, observed: Observed): readonl
   ...hungStages(hangIn(input, observed), facts),
   ...listensStages(input.service, facts.state, observed.unit, observed.listens, observed.state),
   ...servedStages(input.service, observed.unit, observed.canary),
+  ...doubtStages(input, facts, observed),
   ...recoveryStages(input, facts, observed),
   ...rackStages(input, facts, observed),
   ...lostStages(input, facts, observed),

@@ -1,4 +1,5 @@
 /** Finds why a bookie exited, from the last lines of its log. Pure. */
+import { type BookieVolume, isExhausted } from './observed.ts';
 
 const causes: readonly { readonly pattern: RegExp; readonly because: string }[] = [
   {
@@ -11,6 +12,12 @@ const causes: readonly { readonly pattern: RegExp; readonly because: string }[] 
   { pattern: /No space left on device/, because: 'a disk is full' },
   { pattern: /OutOfMemoryError/, because: 'it ran out of memory' },
 ];
+
+/** A bookie that cannot write its journal exits with 0, so its unit shows no failure. */
+export const fullJournalOf = (volumes: readonly BookieVolume[]): string | undefined => {
+  const journal = volumes.at(-1);
+  return journal && isExhausted(journal) ? `the disk of its journal, ${journal.path}, is full` : undefined;
+};
 
 /** Lines are cut to this length. A bookie's class path has tens of thousands of characters, and a cause comes early. */
 const lineLength = 2_000;

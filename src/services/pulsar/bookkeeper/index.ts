@@ -8,6 +8,7 @@ import { launchCondition } from './copies/spare.ts';
 import { publishCopies } from './copies/view.ts';
 import { desired, render } from './desired.ts';
 import { isDrained, isOutOfService } from './desired-drain.ts';
+import { unmendableLedgers } from './doubt/desired.ts';
 import { observe } from './observe.ts';
 import { bookieOn, type Observed } from './observed.ts';
 import { type BookkeeperOptions, optionsSchema, problemsOf } from './options.ts';
@@ -28,6 +29,10 @@ export const bookkeeperProfile: Profile<BookkeeperOptions, Observed> = {
       bookie: bookieOn(lastKnown(observed.volumes)?.value ?? []) ?? null,
       holds: lastKnown(observed.volumes)?.value.some(({ cookie }) => cookie !== undefined) ?? null,
       doubt: observed.doubt !== undefined || undefined,
+      ...((observed.damage?.verification?.unreadable.length ?? 0) > 0 && {
+        stalled: true,
+        unmendable: unmendableLedgers(input, facts, observed),
+      }),
     }),
     ...serviceReport.write({
       version: lastKnown(observed.version)?.value ?? null,

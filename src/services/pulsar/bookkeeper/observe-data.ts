@@ -9,6 +9,7 @@ import { isMountedReadOnly } from '../../common/mounts.ts';
 import { listIf } from '../../common/observe.ts';
 import { storeCanary } from './canary.ts';
 import { askInfo, evaluateClientPort } from './client-port.ts';
+import { reportLostCopies } from './doubt/observe.ts';
 import { bookieOn, type Observed } from './observed.ts';
 import type { BookkeeperOptions } from './options.ts';
 import { root } from './registry.ts';
@@ -108,5 +109,7 @@ export const observeBookieData = async (
         )
       : undefined;
   const [sample, readOnly] = await Promise.all([sampled, readOnlyOf(files, observed)]);
+  if (id !== undefined && observed.doubt === undefined && (sample?.lost.length ?? 0) > 0)
+    reportLostCopies(id, base.at.wall);
   return { sample, lacksLogs: isBare && (sample?.asked ?? 0) > 0, readOnly };
 };

@@ -25,7 +25,8 @@ import { serversIn, serversOf } from '../zookeeper/servers.ts';
 import { storeCanary } from './canary.ts';
 import { cookiePath, parseCookie } from './cookie.ts';
 import { observeCopies } from './copies/observe.ts';
-import { exitCauseOf } from './exit-cause.ts';
+import { observeDamage } from './doubt/observe.ts';
+import { exitCauseOf, fullJournalOf } from './exit-cause.ts';
 import { type BookieState, type BookieVolume, bookieOn, type Observed } from './observed.ts';
 import type { BookkeeperOptions } from './options.ts';
 import {
@@ -36,6 +37,7 @@ import {
   lostUnit,
   placesOf,
   unitName,
+  verifyingUnit,
   volumesOf,
 } from './places.ts';
 import { withRacks } from './racks.ts';
@@ -133,17 +135,29 @@ export const observe = async (
   const host = lastKnown(base.identity)?.value.address;
   const isOnTrial = forPlan && host !== undefined && needsCanary(input.service, base.state, unit);
   const brief = { ...ctx, deadlineMs: Math.min(startCanaryMs, ctx.deadlineMs) };
-  const [missing, version, { said: state, silent }, zookeeper, ended, copyingEnded, recoveringEnded, canary] =
-    await Promise.all([
-      missingOf(ports.files, [options.java, places.libraries]),
-      attempt(base.at, () => versionOf(ports.files, places, 'bookkeeper-server')),
-      queryOwnState(base.at, () => stateOf(listens, ports, ctx)),
-      reach(ports.lines, servers, paths, ctx, forPlan ? 'plan' : 'check'),
-      endedBecause(unit, ports, ctx),
-      forPlan ? lastEnd(copyingUnit) : undefined,
-      forPlan ? lastEnd(lostUnit) : undefined,
-      isOnTrial ? storeCanary(ports.lines, { host, port: listens.port }, base.at.wall, brief) : undefined,
-    ]);
+  const [
+    damage,
+    missing,
+    version,
+    { said: state, silent },
+    zookeeper,
+    logged,
+    copyingEnded,
+    recoveringEnded,
+    canary,
+  ] = await Promise.all([
+    observeDamage(input.service, base, { volumes, unit }, ports, ctx, () => lastEnd(verifyingUnit)),
+    missingOf(ports.files, [options.java, places.libraries]),
+    attempt(base.at, () => versionOf(ports.files, places, 'bookkeeper-server')),
+    queryOwnState(base.at, () => stateOf(listens, ports, ctx)),
+    reach(ports.lines, servers, paths, ctx, forPlan ? 'plan' : 'check'),
+    endedBecause(unit, ports, ctx),
+    forPlan ? lastEnd(copyingUnit) : undefined,
+    forPlan ? lastEnd(lostUnit) : undefined,
+    isOnTrial ? storeCanary(ports.lines, { host, port: listens.port }, base.at.wall, brief) : undefined,
+  ]);
+  const ended =
+    (state.kind === 'unknown' ? fullJournalOf(lastKnown(volumes)?.value ?? []) : undefined) ?? logged;
   return {
     missing,
     version,
@@ -154,6 +168,8 @@ export const observe = async (
     ...(forPlan && { settingsFiles: await readSettingsFiles(ports.files, places, folders, base.at) }),
     volumes,
     state,
+    ...(damage && { damage }),
+    ...(damage?.doubt && { doubt: damage.doubt.because }),
     ...(canary && { canary }),
     ...(silent ? { silent } : {}),
     zookeeper,

@@ -7,6 +7,7 @@ import type { ObservedServer } from '../java/observed.ts';
 import type { Reached } from '../zookeeper/reach.ts';
 import type { Cookie } from './cookie.ts';
 import type { ObservedCopies } from './copies/observe.ts';
+import type { Damage } from './doubt/doubt.ts';
 import type { BookkeeperOptions } from './options.ts';
 import type { Listens } from './places.ts';
 import type { StatsProviders } from './stats-provider.ts';
@@ -40,6 +41,8 @@ export interface Observed extends ObservedServer<Listens>, ObservedCopies {
   /** In the order of `volumesOf`. */
   readonly volumes: Reading<readonly BookieVolume[]>;
   readonly state: Reading<BookieState>;
+  /** Absent for a bookie that never ran. */
+  readonly damage?: Damage;
   /** The canary's result; absent once this start has passed it. */
   readonly canary?: Canary;
   /** The bookie's port is open, or its backlog is full, but it does not answer. */
@@ -68,6 +71,10 @@ const defaultShare = 0.95;
 
 export const usedShare = ({ freeBytes, totalBytes }: Pick<BookieVolume, 'freeBytes' | 'totalBytes'>) =>
   totalBytes === 0 ? 1 : 1 - freeBytes / totalBytes;
+
+/** Whether writes fail, or are about to. A file system keeps its last blocks to itself. */
+export const isExhausted = (volume: Pick<BookieVolume, 'freeBytes' | 'totalBytes'>): boolean =>
+  volume.freeBytes < Math.min(1024 ** 2, volume.totalBytes / 100);
 
 /** The used share of a disk at which a bookie becomes read-only. */
 export const fullFrom = ({ settings }: Pick<BookkeeperOptions, 'settings'>): number =>

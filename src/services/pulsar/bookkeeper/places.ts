@@ -20,6 +20,13 @@ export const lostUnit: UnitPlaces = {
   unitPath: '/etc/systemd/system/hostkeel-bookkeeper-lost.service',
 };
 
+/** Runs while the bookie's copies are verified. */
+export const verifyingUnit: UnitPlaces = {
+  ...unit,
+  unitName: 'hostkeel-bookkeeper-verifying.service',
+  unitPath: '/etc/systemd/system/hostkeel-bookkeeper-verifying.service',
+};
+
 export interface Places extends Distribution {
   readonly config: string;
 }

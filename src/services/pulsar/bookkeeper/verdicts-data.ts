@@ -1,8 +1,11 @@
 /** Turns what a bookie did with entries into check results. Pure. */
+import { lastKnown } from '../../../model/reading.ts';
 import type { Canary } from '../../common/canary.ts';
 import { type CheckVerdict, defineCheck } from '../../common/check-verdict.ts';
 import { withDelay } from '../../common/verdict-delay.ts';
 import { notStoring, type Stored } from './canary.ts';
+import { describeProgress } from './doubt/doubt.ts';
+import type { Observed } from './observed.ts';
 import type { Sample } from './sample.ts';
 
 /** Evaluates the canary. `answers`: the bookie answers requests that need no disk. */
@@ -34,19 +37,31 @@ export const evaluateStore = (canary: Canary, journal: string, answers: boolean)
 };
 
 /** Evaluates the sample. `lacksLogs`: the entry logs were deleted, although the bookie still reads those that it holds open. */
-export const evaluateLedgers = (sample: Sample | undefined, lacksLogs: boolean): CheckVerdict => {
+export const evaluateLedgers = (
+  sample: Sample | undefined,
+  lacksLogs: boolean,
+  seen?: Pick<Observed, 'damage' | 'unit'>,
+): CheckVerdict => {
   const say = defineCheck(
     'ledgers',
     'self',
     'it has the entries that it is asked for',
     'that it has all the others',
   );
-  const remedy = 'agent drain restores the copies from the other bookies';
+  if (seen?.damage?.doubt !== undefined) {
+    const { damage, unit } = seen;
+    const hasLost = (sample?.lost.length ?? 0) + (damage.verification?.unreadable.length ?? 0) > 0;
+    return say(
+      hasLost ? 'fail' : 'degraded',
+      hasLost ? 'copies lost' : 'in doubt',
+      `${seen.damage.doubt.because}; ${describeProgress(damage, lastKnown(unit)?.value)}`,
+    );
+  }
   if (lacksLogs)
     return say(
       'fail',
       'no entry logs',
-      `they were deleted, and its next start loses what they held; ${remedy}`,
+      'they were deleted, and its next start loses what they held; agent drain restores the copies from the other bookies',
     );
   if (sample === undefined) return say('unknown', 'not told', 'see the checks listen and zookeeper');
   const { asked, lost } = sample;
@@ -55,7 +70,7 @@ export const evaluateLedgers = (sample: Sample | undefined, lacksLogs: boolean):
   return say(
     'fail',
     'copies lost',
-    `${lost.length} of ${asked} that it was asked for (${details.join(', ')}); ${remedy}`,
+    `${lost.length} of ${asked} that it was asked for (${details.join(', ')}); the agent restarts the bookie and rewrites them`,
   );
 };
 

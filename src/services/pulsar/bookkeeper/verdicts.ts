@@ -48,6 +48,9 @@ export const evaluateIdentity = (
 const makeRoom =
   'grow the volume, or add a directory to ledgers; deleting messages frees little, because compaction is suspended unless its settings have isForceGCAllowWhenNoSpace: true';
 
+const makeJournalRoom =
+  'grow that volume, or remove what else is on it, but no .txn file; the settings journalMaxSizeMB and journalMaxBackups limit what the journal keeps';
+
 /** `full`: the used share of a disk at which a bookie becomes read-only. `readOnly`: the directories that are mounted so. */
 export const evaluateDisk = (
   volumes: Reading<readonly BookieVolume[]>,
@@ -67,6 +70,13 @@ export const evaluateDisk = (
   const worst = volumes.value.reduce((a, b) => (usedShare(b) > usedShare(a) ? b : a));
   const used = usedShare(worst);
   const found = `${Math.floor(used * 100)} % full`;
+  const isJournal = volumes.value.slice(0, -1).every(({ device }) => device !== worst.device);
+  if (isJournal && used >= warn)
+    return say(
+      used >= full ? 'fail' : 'degraded',
+      `journal ${found}`,
+      `${worst.path}: a bookie exits when it cannot write its journal; ${makeJournalRoom}`,
+    );
   if (used >= full)
     return say('fail', found, `${worst.path}: a bookie is read-only at this disk usage; ${makeRoom}`);
   if (used >= warn)

@@ -123,7 +123,11 @@ describe('a bookie does not start', () => {
   });
 
   it.each([
-    ['journal', [by.volume(ledgers, 1), by.blank(journal)], `${journal} has no marker`],
+    [
+      'journal',
+      [by.volume(ledgers, 1), by.blank(journal)],
+      `${journal} has no marker, so it is not the volume that belongs to the data in ${ledgers}`,
+    ],
     ['first directory of ledgers', [by.blank(ledgers), by.volume(journal, 1)], `${ledgers} has no marker`],
   ])('with its %s not mounted', (_, volumes, because) => {
     expect(refusal(volumes)).toContain(because);

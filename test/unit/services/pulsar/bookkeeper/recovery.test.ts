@@ -47,3 +47,32 @@ describe('autorecovery', () => {
     expect(told({ zookeeper: { problems: ['nothing listens'] } })).toMatchObject({ kind: 'unknown' });
   });
 });
+
+describe("a restart's hold on autorecovery", () => {
+  const callsOf = (hold: object | undefined, seen = facts(1, { at })) => {
+    const text =
+      hold && JSON.stringify({ bookie: by.idOf(1), invocation: 'old', until: at.wall + 1, ...hold });
+    const zookeeper = by.reached(
+      by.register(by.initialised(), 1, 2).put('/ledgers/underreplication/disable', text),
+    );
+    return bookkeeperProfile
+      .desired(by.input(), seen, by.observed({ zookeeper }))
+      .flatMap(({ wants }) => wants)
+      .flatMap((w) => (w.kind === 'do' && w.step.kind === 'api.call' ? w.step.url.split('/').slice(-1) : []));
+  };
+
+  it('is ended by its own agent once the new process is registered', () => {
+    expect(callsOf({})).toEqual(['status?enabled=true']);
+    expect(callsOf({ invocation: by.unit().invocation })).toEqual([]);
+    expect(callsOf({ bookie: by.idOf(2) })).toEqual([]);
+  });
+
+  it('is ended by any agent when its time is over, with an audit at once', () => {
+    expect(callsOf({ bookie: by.idOf(3), until: at.wall })).toEqual(['status?enabled=true', 'trigger_audit']);
+  });
+
+  it("ends no pause, and leaves an operator's switch alone", () => {
+    expect(callsOf({}, paused(1))).toEqual([]);
+    expect(callsOf(undefined)).toEqual([]);
+  });
+});
