@@ -160,6 +160,8 @@ export interface WaitWant {
   readonly apart?: true;
   /** For a barrier during which this host's service may crash repeatedly. The crashes still count, but time does not. */
   readonly onTrial?: true;
+  /** For a local wait: more time would not help, so changed files are rolled back at once. */
+  readonly hopeless?: true;
 }
 
 /** Refused for safety, or a prerequisite is missing: nothing after this happens, and the stage fails with the remedy. */

@@ -47,6 +47,8 @@ const overdue = (
   if (crashing.length > 0 && canRollBack(context, 'crash')) {
     return { cause: 'crash', because: `${crashing.join(', ')} keeps crashing`, back: true };
   }
+  if (stop.hopeless === true && canRollBack(context, 'time-out'))
+    return { cause: 'time-out', because: `not ready: ${stop.until}; ${stop.because}`, back: true };
   if (at.mono - Math.max(trial.since, context.watchedSince) < timeoutMs) return undefined;
   const because = `not ready within ${showDuration(timeoutMs)}: ${stop.until}; ${stop.because}`;
   return { cause: 'time-out', because, back: canRollBack(context, 'time-out') };

@@ -1,6 +1,7 @@
 /** Plans the start, stop, restart or reload of a unit. */
 
 import { showWindow } from '../../../model/maintenance.ts';
+import type { LoadedRecord } from '../../../model/state.ts';
 import type { Step } from '../../../model/step.ts';
 import { isStarting, type UnitState } from '../../../model/units.ts';
 import type { UnitWant } from '../../../model/want.ts';
@@ -116,9 +117,19 @@ const restartAgain = ({ again, ...want }: UnitWant, unit: UnitState, context: Pl
     : restart({ ...want, ...again }, unit, context, again.because, context.grants.size > 0);
 };
 
+/**
+ * A rollback does not know the fingerprints of the files that it has put back. When those files are wanted again, the record
+ * says nothing, and the time of the start decides.
+ */
+const recordOf = ({ name, cold }: UnitWant, { state, stage }: PlanContext): LoadedRecord | undefined => {
+  const record = state.loaded[name];
+  const isUnchanged = (state.stages[stage.name]?.changed ?? []).length === 0;
+  return record?.cold === rolledBack.cold && cold !== rolledBack.cold && isUnchanged ? undefined : record;
+};
+
 const running = (want: UnitWant, unit: UnitState, context: PlanContext): WantPlan => {
   const { state, current, steps } = context;
-  const loaded = compareLoaded(want, unit, state.loaded[want.name], current, steps);
+  const loaded = compareLoaded(want, unit, recordOf(want, context), current, steps);
   switch (loaded.kind) {
     case 'same':
       return state.restartRequests?.[want.name] === unit.invocation &&

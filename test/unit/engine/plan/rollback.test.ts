@@ -230,6 +230,38 @@ it('does not blame the files while the previous ones do not help either', async 
   expect(host.state.rejected).toEqual({});
 });
 
+describe('a server that is up, and refuses its work', () => {
+  const refusing = db('c2', 'governed', [{ ...answers, because: 'it refuses', hopeless: true }]);
+  beforeEach(async () => {
+    host.grants.add(name);
+    await host.pass([db('c2', 'governed', [answers])]);
+    await host.pass([refusing]);
+  });
+  const settleWith = async (cold: string): Promise<void> => {
+    host.clock.advance(60_000);
+    await host.converge([db(cold, 'governed')]);
+  };
+
+  it('gets its previous files back at once', async () => {
+    await expectBack('rolled back');
+    expect(host.state.rejected?.['db']?.because).toContain('it refuses');
+  });
+
+  it.each([
+    ['does not restart when the setting is taken out', 'c1', false],
+    ['restarts for another value', 'c3', true],
+  ])('%s', async (_, cold, restarts) => {
+    await settleWith('c2');
+    const { invocation } = host.units.of(name);
+    host.grants.clear();
+    await settleWith(cold);
+    host.grants.add(name);
+    await settleWith(cold);
+    expect(host.state.loaded[name]?.cold).toBe(cold);
+    expect(host.units.of(name).invocation !== invocation).toBe(restarts);
+  });
+});
+
 describe('a server in a crash loop', () => {
   const wanted = db('c2', 'governed', [answers]);
   const crash = (restarts: number): void => {
