@@ -163,7 +163,7 @@ export interface StepKinds {
     readonly onlyPoolers?: true;
   };
   'api.call': {
-    readonly method: 'GET' | 'POST' | 'PUT';
+    readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE';
     readonly url: string;
     readonly body?: string;
     /** `user:password` for HTTP basic. */

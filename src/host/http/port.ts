@@ -5,7 +5,7 @@ import type { CallContext } from '../../model/call.ts';
 import type { Text } from '../../model/secret.ts';
 
 export interface HttpRequest {
-  readonly method: 'GET' | 'HEAD' | 'POST' | 'PUT';
+  readonly method: 'GET' | 'HEAD' | 'POST' | 'PUT' | 'DELETE';
   readonly url: string;
   /** What an error's message says instead of the URL. */
   readonly shownAs?: string;

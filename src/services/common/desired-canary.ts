@@ -37,8 +37,15 @@ export const hasServed = (service: string, state: Pick<AgentState, 'notes'>): bo
  * Waits while the canary fails. `canary` is absent once this start has passed. A server that cannot be tested is not waited
  * for.
  */
-export const untilServing = (until: string, unitName: string, canary: Canary | undefined): readonly Want[] =>
-  canary !== undefined && 'because' in canary ? [waitFor('local', until, [unitName], canary.because)] : [];
+export const untilServing = (
+  until: string,
+  unitName: string,
+  canary: Canary | undefined,
+  hopeless = false,
+): readonly Want[] =>
+  canary !== undefined && 'because' in canary
+    ? [{ ...waitFor('local', until, [unitName], canary.because), ...(hopeless && { hopeless }) }]
+    : [];
 
 export const servedStages = (
   service: string,

@@ -17,6 +17,7 @@ import { readMore } from '../zookeeper/reach.ts';
 import { evaluateZookeeper } from '../zookeeper/verdict-reach.ts';
 import { messageCanary } from './canary.ts';
 import { canaryTopics } from './canary-topics.ts';
+import { checkOwners } from './check-owners.ts';
 import { checkOwnTopics, evaluateSurveys, surveyAll } from './check-topics.ts';
 import { ensemblesIn, listNamespaces } from './namespaces.ts';
 import { observeBroker, ownCanary } from './observe.ts';
@@ -104,13 +105,14 @@ export const check: Check<BrokerOptions> = (input, base, ports, ctx) =>
   timed(input.service, async () => {
     const observed = await observeBroker(input, base, ports, ctx);
     // Reading the jar takes this process's time, so it is done while the broker works.
-    const [canary, { orphaned, ensembles, tenants }, settings, topics] = await Promise.all([
+    const [canary, { orphaned, ensembles, tenants }, settings, topics, owners] = await Promise.all([
       repeater.ask(base.host.machineId, ports.lines, (lines) =>
         ownCanary(input, base, observed, { ...ports, lines }, ctx),
       ),
       readNamespaces(input, base, observed, ports, ctx),
       checkSettings(ports.files, placesOf(input.options), keysIn, input.options.settings),
       checkOwnTopics({ base, lines: ports.lines, ctx }, observed),
+      checkOwners(input.service, { base, lines: ports.lines, ctx }, observed),
     ]);
     const isHeldUp = canary.kind === 'hangs' || canary.kind === 'refused';
     const stored = isHeldUp ? await tryBookies(input, base, observed, ports, ctx) : undefined;
@@ -119,6 +121,7 @@ export const check: Check<BrokerOptions> = (input, base, ports, ctx) =>
       evaluateEnsembles(dependenciesOf(input, observed, new Map()), ensembles),
       // On a broker that is slow or held up, any topic looks stuck.
       ...(isHeldUp || canary.delay !== undefined ? [] : topics),
+      ...owners,
       ...settings,
       ...tenants,
     ];

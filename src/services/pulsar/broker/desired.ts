@@ -19,6 +19,8 @@ import { givenIn } from '../security/given.ts';
 import { incomplete, type Server, sampleServers, serversOf } from '../zookeeper/servers.ts';
 import { canaryNamespace, canaryPolicies, lacksCanaryNamespace } from './canary-topics.ts';
 import { initialiseCommand, renderFiles } from './desired-files.ts';
+import { mendingStages } from './desired-mending.ts';
+import { needsRollback, refusalStages, whileWithdrawn } from './desired-refusal.ts';
 import { baseSettings, messageSizeStages, withinFrames } from './desired-settings.ts';
 import { type Metadata, metadataOf, type Observed } from './observed.ts';
 import { type BrokerOptions, clusterOf, reservedBecause } from './options.ts';
@@ -47,7 +49,12 @@ const untilPassed = (input: Input, facts: Facts, observed: Observed): readonly W
           'the broker is tested on a topic there',
         ),
       ]
-    : untilServing('the broker takes and delivers a message', unitName, observed.canary);
+    : untilServing(
+        'the broker takes and delivers a message',
+        unitName,
+        observed.canary,
+        needsRollback(input.service, facts, observed),
+      );
 
 /** The stage has timed out, and this start has still not taken a message. */
 const hasFailedCanary = ({ service }: Input, { state }: Facts, { canary }: Observed): boolean =>
@@ -171,8 +178,11 @@ const wantsOf = (input: Input, facts: Facts, observed: Observed): readonly Want[
   });
   const metadata = metadataOf(observed.zookeeper, cluster);
   const runs = observed.unit.kind === 'known' && observed.unit.value.active === 'active';
-  const rule = restartRule(options, metadata, hasFailedCanary(input, facts, observed));
+  const hasFailed = hasFailedCanary(input, facts, observed) || needsRollback(input.service, facts, observed);
+  const rule = restartRule(options, metadata, hasFailed);
   const wanted = runningUnit(unitName, files, rule, 'the broker');
+  const withdrawn = whileWithdrawn(wanted, input.service, facts, observed);
+  if (withdrawn !== undefined) return [...ground, ...withdrawn];
   const unit = restartWhenHung(wanted, hangIn(input, facts, observed), facts);
   const base = [...ground, ...first, ...files, ...(runs ? [unit] : [])];
   if (metadata === undefined) {
@@ -194,13 +204,18 @@ const wantsOf = (input: Input, facts: Facts, observed: Observed): readonly Want[
 };
 
 /** `<service>` is ready when its broker answers, has enough writable bookies, and has delivered a message since its start. */
-export const desired = (input: Input, facts: Facts, observed: Observed): readonly DesiredStage[] => [
-  stageOf(input, facts, observed.missing, wantsOf(input, facts, observed)),
-  ...hungStages(hangIn(input, facts, observed), facts),
-  ...listensStages(input.service, facts.state, observed.unit, observed.listens, observed.version),
-  ...canaryStages(input, facts, observed),
-  ...messageSizeStages(input, observed),
-];
+export const desired = (input: Input, facts: Facts, observed: Observed): readonly DesiredStage[] => {
+  const wants = wantsOf(input, facts, observed);
+  return [
+    stageOf(input, facts, observed.missing, wants),
+    ...refusalStages(wants, input.service, facts, observed),
+    ...mendingStages(input.service, facts, observed),
+    ...hungStages(hangIn(input, facts, observed), facts),
+    ...listensStages(input.service, facts.state, observed.unit, observed.listens, observed.version),
+    ...canaryStages(input, facts, observed),
+    ...messageSizeStages(input, observed),
+  ];
+};
 
 /** Renders the broker's files for a sample host. */
 export const render = (input: Input, { host, identity, voters }: SampleHost): readonly FileWant[] =>

@@ -4,6 +4,7 @@ import { serviceReport } from '../../../cluster/reports/service.ts';
 import type { Profile } from '../../../engine/profile/profile.ts';
 import { crashesOf } from '../../common/verdict-start.ts';
 import { desired, render } from './desired.ts';
+import { brokerReport } from './desired-mending.ts';
 import { observe } from './observe.ts';
 import type { Observed } from './observed.ts';
 import { type BrokerOptions, optionsSchema, portsOf, problemsOf } from './options.ts';
@@ -17,8 +18,9 @@ export const brokerProfile: Profile<BrokerOptions, Observed> = {
   listens: ({ options }) => Object.values(portsOf(options)),
   observe,
   desired,
-  publish: (_input, { version, unit }) => ({
+  publish: (_input, { version, unit, lostParts = [] }) => ({
     ...serviceReport.write({ version: version.kind === 'known' ? version.value : null }),
+    ...brokerReport.write({ canaryLost: lostParts.length > 0 || undefined }),
     ...crashesOf(unit),
   }),
   // Every host loads the profile, and only those of Pulsar need its checks.

@@ -15,6 +15,7 @@ import { serversIn, serversOf } from '../zookeeper/servers.ts';
 import { messageCanary } from './canary.ts';
 import { canaryTopics } from './canary-topics.ts';
 import { messageBytesIn } from './desired-settings.ts';
+import { observeCauses } from './observe-causes.ts';
 import { brokerIn, type Observed, pathsFor } from './observed.ts';
 import { type BrokerOptions, clusterOf } from './options.ts';
 import { acceptsOf, type Listens, listensNames, placesOf, unitName, webPlace } from './places.ts';
@@ -103,15 +104,17 @@ export const observe = async (
   const [places, bytes] = [placesOf(input.options), messageBytesIn(input.options.settings)];
   // A bookie that restarts may come back with its old limit. A new broker cannot wait for it: large messages may be stored.
   const frame = { bytes: frameFor(bytes), withAbsent: hasServed(input.service, base.state) };
-  const [settingsFiles, frames, canary] = await Promise.all([
+  const [settingsFiles, frames, canary, causes] = await Promise.all([
     readSettingsFiles(ports.files, places, librariesOf(input.options, places), base.at),
     bytes > usualMessageBytes ? askFrameLimits(ports.lines, seen.zookeeper, frame, brief) : {},
     isOnTrial ? ownCanary(input, base, seen, ports, brief) : undefined,
+    observeCauses(input, base, seen, ports.lines, brief),
   ]);
   const token = agentToken(base);
   const admin = { ...webPlace(input.options, seen.listens, ''), ...(token && { bearer: [token] }) };
   return {
     ...seen,
+    ...causes,
     admin,
     settingsFiles,
     frames,

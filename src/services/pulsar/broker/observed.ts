@@ -9,6 +9,7 @@ import type { ObservedServer } from '../java/observed.ts';
 import type { Reached } from '../zookeeper/reach.ts';
 import type { ZnodePaths, Znodes } from '../zookeeper/znodes.ts';
 import type { Broker } from './canary.ts';
+import type { LostPart } from './canary-ledgers.ts';
 import { canaryPoliciesPath } from './canary-topics.ts';
 import { namespacePaths, orphanedPreset } from './namespaces.ts';
 import type { Listens } from './places.ts';
@@ -25,6 +26,10 @@ export interface Observed extends ObservedServer<Listens> {
   readonly zookeeper: Reached;
   /** The canary's result; absent once this start has passed it. */
   readonly canary?: Canary;
+  /** What the canary's namespace has lost; absent unless that was looked for. */
+  readonly lostParts?: readonly LostPart[];
+  /** The canaries of the other brokers; absent unless this one refuses its own. */
+  readonly others?: readonly Canary['kind'][];
 }
 
 /** The first and the last znode that an initialisation creates. */
