@@ -8,6 +8,7 @@ import type { Settings } from '../../common/options.ts';
 import { waitFor } from '../../common/wants.ts';
 import type { Base } from '../java/desired-defaults.ts';
 import { frameFor, usualMessageBytes } from '../java/message-size.ts';
+import { isNewPulsar } from '../origin/given.ts';
 import type { Observed } from './observed.ts';
 import type { BrokerOptions } from './options.ts';
 
@@ -20,6 +21,13 @@ export const baseSettings = ({ settings }: BrokerOptions, { defaults = {}, writt
   const all = Object.entries({ ...defaults, [ackFormat]: written[ackFormat] ?? '' });
   return Object.fromEntries(all.filter(([, value]) => value !== ''));
 };
+
+/**
+ * A dead broker keeps its topics until its session expires, by Pulsar's default after 30 s. Less than 15 s would end the sessions
+ * of living brokers when ZooKeeper's leader dies (docs/internals/pulsar.md).
+ */
+export const sessionSettings = (options: BrokerOptions): Settings =>
+  isNewPulsar(options) ? { metadataStoreSessionTimeoutMillis: 15_000 } : {};
 
 export const messageBytesIn = (settings: Settings | undefined): number =>
   Number(settings?.['maxMessageSize'] ?? usualMessageBytes);

@@ -11,16 +11,17 @@ describe('setting', () => {
     const { hosts, brokers } = journey;
     const began = Date.now();
     const before = await Promise.all(brokers.map((host) => host.readFile(file)));
-    await change({ brokerSettings: { enablePersistentTopics: false }, brokerStage: { timeout: '60s' } });
+    await change({ brokerSettings: { enablePersistentTopics: false } });
     const tried = await untilRejected(hosts, 'broker');
     expect((await agent(tried, 'status', '--verbose')).stdout).toMatch(
-      /did not come up with the new \S+broker\.conf, .*changed: enablePersistentTopics; /,
+      /did not come up with the new \S+broker\.conf, .*changed: enablePersistentTopics; not ready: /,
     );
     expect(await tried.readFile(file)).toBe(before[brokers.indexOf(tried)]);
     const thereAndBack = [0, 1].map(() => ({ host: tried.name, service: 'broker' }));
     expect(await restartsOf(hosts, began)).toMatchObject(thereAndBack);
-    await change({ brokerSettings: undefined, brokerStage: undefined }, tried);
+    await change({ brokerSettings: undefined }, tried);
     await untilAtRest(hosts);
     expect(await Promise.all(brokers.map((host) => host.readFile(file)))).toEqual(before);
+    expect(await restartsOf(hosts, began)).toMatchObject(thereAndBack);
   });
 });

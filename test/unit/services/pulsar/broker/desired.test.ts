@@ -91,6 +91,17 @@ describe('before its first start a broker waits', () => {
   });
 });
 
+it.each([
+  ['a new cluster', true, {}, ['15000']],
+  ['an older cluster', false, {}, []],
+  ["an operator's value", true, { metadataStoreSessionTimeoutMillis: 40_000 }, ['40000']],
+])('sets the session timeout for %s', (_, isNew, settings, values) => {
+  const input = by.input({ settings });
+  const options = { ...input.options, isNew };
+  const stages = JSON.stringify(brokerProfile.desired({ ...input, options }, facts(), by.observed()));
+  expect(stages.match(/(?<=SessionTimeoutMillis=)\d+/g) ?? []).toEqual(values);
+});
+
 describe('a running broker', () => {
   it('wants nothing more', () => {
     expect(words(by.observed())).toEqual([...files, 'unit governed']);
