@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { stepOf, stepsOfPage } from '../../lab/trial/page.ts';
 import { parseBundle } from '../../src/providers/secrets/parse.ts';
+import { publicTokenKey, secretFor } from '../../src/tls/keys.ts';
 import { agentOnInstance, boot, clientsOf, inventory } from '../support/start/account.ts';
 import { changesOf, expectAnswers, follow, routes, stateOf } from '../support/start/follow.ts';
 import { type Reader, startReader } from '../support/start/reader.ts';
@@ -262,7 +263,13 @@ it(
     const before = await inventory(reader);
     for (const title of ['What you need', '1.', '2.', '3.']) await step(title);
     expect(await booted('events')).toEqual(['/var/lib/bookkeeper /dev/sdf', '/var/lib/zookeeper /dev/sdg']);
-    expect(await routes(reader)).toEqual({ 6650: '6650 if 6650', 8080: '8080 if 8080' });
+    expect(await routes(reader)).toEqual({ 6651: '6661 if 6661', 8443: '8453 if 8453' });
+    const { SecretString = '' } = await clientsOf(reader).secrets.getSecretValue({
+      SecretId: 'events/pulsar',
+    });
+    const key: string = JSON.parse(SecretString)['pulsar-tokens'];
+    expect(publicTokenKey(secretFor('token key', key))).toMatchObject({ algorithm: 'ES256' });
+    expect(await reader.type('cat terraform.tfstate*')).not.toContain(key);
     expectAnswers(await agentOnInstance(reader, 'doctor'), [
       'members ok group events: 3 members, 3 desired',
       ...hooks,

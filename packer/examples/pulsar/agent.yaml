@@ -1,4 +1,5 @@
-# The configuration of all hosts. Every process on them can read it, so it holds no secrets.
+# The configuration of a cluster that admits any client. Begin a new one with secure.yaml.
+# Every process on the hosts can read it, so it holds no secrets.
 cluster:
   name: events
   provider: aws-asg

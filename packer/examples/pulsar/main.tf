@@ -1,6 +1,13 @@
 # A Pulsar cluster of three, with all that it needs in an empty account. docs/pulsar/start.md goes through it.
 # The region and the credentials come from the environment, as for the AWS CLI.
 
+locals {
+  # Clients use the proxies if these take only TLS and the brokers do too.
+  is_proxied = alltrue([
+    for service in ["broker", "pulsar-proxy"] : try(yamldecode(file(var.configuration)).services[service].options.tls.plain == "closed", false)
+  ])
+}
+
 module "network" {
   source = "../modules/network"
   name   = var.name
@@ -17,8 +24,12 @@ module "pulsar" {
   instance_type = var.instance_type
   user_data     = replace(file("${path.module}/user-data.yaml"), "events", var.name)
   policy        = replace(file("${path.module}/policy.json"), "events", var.name)
-  secret        = { name = "${var.name}/pulsar", keys = ["peer"] }
-  member_ports  = { zookeeper = 2181, follower = 2888, election = 3888, bookie = 3181, broker = 6650, web = 8080, agent = 8701 }
+  secret        = { name = "${var.name}/pulsar", keys = ["peer"], private_keys = ["pulsar-tokens"] }
+
+  member_ports = merge(
+    { agent = 8701, zookeeper = 2181, follower = 2888, election = 3888, bookie = 3181, kept_bookie = 3182 },
+    { broker = 6650, web = 8080, broker_tls = 6651, web_tls = 8443, proxy_tls = 6661, proxy_web_tls = 8453 },
+  )
 
   configuration = var.configuration == null ? null : {
     text       = replace(file(var.configuration), "/(?m)^(  name: |  credentials: )events([/\\s])/", "$${1}${var.name}$${2}")
@@ -31,11 +42,11 @@ module "pulsar" {
     g = { path = "/var/lib/zookeeper", gb = 20 }
   }
 
-  # A client looks its topic up through the balancer, and then connects to the broker that has it.
+  # Without proxies, a client looks its topic up through the balancer, and then connects to the broker that has it.
   balancer_name = "${var.name}-brokers"
-  targets       = { broker = { port = 6650 }, web = { port = 8080 } }
-  listeners     = { 6650 = "broker", 8080 = "web" }
-  direct_ports  = [6650, 8080]
+  targets       = local.is_proxied ? { proxy = { port = 6661 }, admin = { port = 8453 } } : { broker = { port = 6650 }, web = { port = 8080 } }
+  listeners     = local.is_proxied ? { 6651 = "proxy", 8443 = "admin" } : { 6650 = "broker", 8080 = "web" }
+  direct_ports  = local.is_proxied ? [] : [6650, 8080]
 }
 
 # Refuses a plan that replaces the subnets or the secret. It stands outside the modules, because their own

@@ -18,7 +18,7 @@ variable "public_key" {
 variable "configuration" {
   type        = string
   default     = null
-  description = "A file such as agent.yaml, to store for all hosts in place of the one in user-data.yaml. An edit then replaces no host. The image must be of release 0.4.0 or later."
+  description = "A file such as secure.yaml, to store for all hosts in place of the one in user-data.yaml. An edit then replaces no host. The image must be of release 0.4.0 or later."
 }
 
 variable "configuration_store" {

@@ -100,8 +100,8 @@ variable "policy" {
 }
 
 variable "secret" {
-  type        = object({ name = string, keys = set(string) })
-  description = "The secret that the configuration names. Each key gets a random value, once."
+  type        = object({ name = string, keys = set(string), private_keys = optional(set(string), []) })
+  description = "The secret that the configuration names. Each key gets a random value, and each of private_keys a key of P-256, once."
 }
 
 variable "volumes" {

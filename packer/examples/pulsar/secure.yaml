@@ -1,0 +1,42 @@
+# The configuration of a new cluster: only TLS, no client without a token, and a proxy on each host.
+# Every process on the hosts can read it, so it holds no secrets.
+cluster:
+  name: events
+  provider: aws-asg
+  expected: 3
+  launch_hook: hostkeel-launch
+  termination_hook: hostkeel-leave
+secrets:
+  provider: aws-secrets-manager
+  credentials: events/pulsar
+roles:
+  provider: ssm
+services:
+  zookeeper:
+    profile: zookeeper
+    options:
+      tls: { plain: closed }
+  bookkeeper:
+    profile: bookkeeper
+    options:
+      tls: { plain: closed }
+      racks: zone
+  broker:
+    profile: broker
+    options:
+      tls: { plain: closed }
+      tokens: { anonymous: refused, super_users: [admin] }
+      tenants:
+        shop:
+          namespaces:
+            orders:
+              retention: { time: 7d, size: 20GiB }
+              grants: { orders: [produce, consume] }
+      settings:
+        maxProducersPerTopic: 200
+  pulsar-proxy:
+    profile: pulsar-proxy
+    options:
+      # Clients verify the load balancer's name.
+      tls: { plain: closed, names: ["*.elb.${instance.region}.amazonaws.com"] }
+      tokens: { anonymous: refused }
