@@ -116,6 +116,14 @@ groups:
 
   - name: hostkeel-services
     rules:
+      - alert: HostkeelLedgersLost
+        expr: max by (cluster) (last_over_time(hostkeel_ledgers_lost[90s])) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $value }} ledgers of {{ $labels.cluster }} have no copy"
+          description: "Run agent ledgers on a member. Delete no volume of a terminated host."
+
       # The timer runs every 15 minutes, so one failed reading of the target does not fire.
       - alert: HostkeelBackupFailing
         expr: group by (cluster, service) (hostkeel_backup_failed == 1)
