@@ -23,7 +23,7 @@ const open = async (ctx: CommandContext) => {
   return { ledgers, ports: ports.service, group: lastKnown(base.identity)?.value.group };
 };
 
-const survey = ({ options }: CommandContext, { view, read }: Ledgers): Promise<Survey> => {
+const survey = ({ options }: CommandContext, { view, read, unmendable }: Ledgers): Promise<Survey> => {
   const gone = optionList(options, 'gone');
   const stopped = view.registry.known.filter((id) => !isRegistered(id, view.registry));
   const wrong = gone.find((id) => !stopped.includes(id));
@@ -33,7 +33,11 @@ const survey = ({ options }: CommandContext, { view, read }: Ledgers): Promise<S
       `${wrong} is not a stopped bookie`,
       stopped.length === 0 ? 'leave out --gone: all bookies run' : `name one of ${stopped.join(', ')}`,
     );
-  return surveyLedgers(eachLedger(read), (id) => (gone.includes(id) ? 'gone' : view.standingOf(id)));
+  return surveyLedgers(
+    eachLedger(read),
+    (id) => (gone.includes(id) ? 'gone' : view.standingOf(id)),
+    unmendable,
+  );
 };
 
 const print = (ctx: CommandContext, fields: object, lines: readonly string[]): void =>

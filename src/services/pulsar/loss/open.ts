@@ -6,6 +6,7 @@ import { OperatorError, ProviderError } from '../../../model/errors.ts';
 import { unknown } from '../../../model/reading.ts';
 import { znodesAt } from '../bookkeeper/copies/ledgers.ts';
 import { type LedgerView, ledgerViewOf } from '../bookkeeper/copies/view.ts';
+import { unmendableLedgers } from '../bookkeeper/doubt/desired.ts';
 import { nameOfBookie } from '../bookkeeper/holders.ts';
 import { observe } from '../bookkeeper/observe.ts';
 import { type BookkeeperOptions, optionsSchema as bookieSchema } from '../bookkeeper/options.ts';
@@ -14,6 +15,7 @@ import { observeBroker } from '../broker/observe.ts';
 import { optionsSchema as brokerSchema } from '../broker/options.ts';
 import { placesOf as brokerPlaces, webPlace } from '../broker/places.ts';
 import { agentToken, withBearerToken } from '../broker/token.ts';
+import { bookieReport } from '../reports.ts';
 import { securedArguments } from '../security/secured.ts';
 import { changesAt } from '../zookeeper/changes.ts';
 import type { GiveUpPorts } from './give-up.ts';
@@ -29,6 +31,8 @@ export interface PulsarHost {
 
 export interface Ledgers extends Pick<GiveUpPorts, 'read' | 'change'> {
   readonly view: LedgerView;
+  /** Ledgers with an entry of which every copy is damaged. */
+  readonly unmendable: readonly string[];
   readonly nameOf: (bookie: string) => string;
   /** Undefined on a host without a broker. */
   readonly unload: GiveUpPorts['unload'] | undefined;
@@ -54,7 +58,13 @@ const bookieOf = async (host: PulsarHost) => {
   const input = inputOf(host, 'bookkeeper', bookieSchema);
   if (input === undefined) return undefined;
   const given = await securedArguments({ homeOf: bookiePlaces }, [input, host.base, host.ports, host.call]);
-  return { options: input.options, lines: given[2].lines, seen: await observe(...given, undefined, false) };
+  const seen = await observe(...given, undefined, false);
+  return {
+    options: input.options,
+    lines: given[2].lines,
+    seen,
+    unmendable: unmendableLedgers(input, host.base, seen),
+  };
 };
 
 const brokerOf = async (host: PulsarHost) => {
@@ -77,7 +87,7 @@ const brokerOf = async (host: PulsarHost) => {
         'run the same command again',
       );
   };
-  return { unload, lines, seen: { zookeeper, volumes: unknown('this host has no bookie') } };
+  return { unload, lines, seen: { zookeeper, volumes: unknown<never>('this host has no bookie') } };
 };
 
 export const openLedgers = async (host: PulsarHost): Promise<Ledgers> => {
@@ -102,6 +112,10 @@ export const openLedgers = async (host: PulsarHost): Promise<Ledgers> => {
     );
   return {
     view,
+    unmendable: [
+      ...(bookie?.unmendable ?? []),
+      ...base.peers.flatMap(({ status }) => bookieReport.fresh(status, service).unmendable),
+    ],
     nameOf: (id) => nameOfBookie(service, base, id),
     read: znodesAt(server.lines, from, call.signal),
     change: changesAt(server.lines, from, call.signal),

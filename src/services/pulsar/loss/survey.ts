@@ -23,6 +23,7 @@ export interface Survey {
 export const surveyLedgers = async (
   all: AsyncIterable<StoredLedger> | Iterable<StoredLedger>,
   standingOf: StandingOf,
+  unmendable: readonly string[] = [],
 ): Promise<Survey> => {
   const survey = {
     total: 0,
@@ -34,7 +35,7 @@ export const surveyLedgers = async (
     survey.total += 1;
     if (ledger === undefined) continue;
     const placement = placementOf(ledger);
-    const condition = conditionOf(placement, standingOf);
+    const condition = unmendable.includes(String(id)) ? 'lost' : conditionOf(placement, standingOf);
     if (condition === 'short') survey.short += 1;
     else if (condition !== 'whole') {
       const bookies = placement.named.filter((bookie) => standingOf(bookie) !== 'up');

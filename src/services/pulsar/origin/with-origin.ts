@@ -139,18 +139,24 @@ const advice = (input: Input, origin: PulsarOrigin | undefined) => {
   return [{ service: input.service, ...encryption('pass', 'no TLS by default', because), durationMs: 0 }];
 };
 
+/** The origin, and the arguments of a check with its defaults. */
+export const byOrigin = async <O extends object>(
+  homeOf: (options: O) => Home,
+  [input, base, ports, ctx]: Parameters<Check<O>>,
+) => {
+  // A file that cannot be read is not a new host's.
+  const text = await ports.files.read(homeOf(input.options).config).catch(() => heading);
+  const origin = decidedOrigin(input, base, text?.startsWith(heading) ? text : undefined);
+  const seeded = origin?.defaults === 0 ? base : (await import('./seed.ts')).withSeed(base);
+  const given: Parameters<Check<O>> = [withDefaults(input, origin), seeded, ports, ctx];
+  return { origin, given };
+};
+
 export const withOrigin = <O extends object, Seen extends object>(
   profile: Profile<O, Seen>,
   homeOf: (options: O) => Home,
 ): Profile<O, Seen & SeenOrigin> => {
-  const prepare = async (...[input, base, ports, ctx]: Parameters<Check<O>>) => {
-    // A file that cannot be read is not a new host's.
-    const text = await ports.files.read(homeOf(input.options).config).catch(() => heading);
-    const origin = decidedOrigin(input, base, text?.startsWith(heading) ? text : undefined);
-    const seeded = origin?.defaults === 0 ? base : (await import('./seed.ts')).withSeed(base);
-    const given: Parameters<Check<O>> = [withDefaults(input, origin), seeded, ports, ctx];
-    return { origin, given };
-  };
+  const prepare = (...asked: Parameters<Check<O>>) => byOrigin(homeOf, asked);
   const { cluster } = profile;
   return {
     ...profile,

@@ -17,7 +17,7 @@ import { heading } from '../../common/desired-files.ts';
 import { ownStage } from '../../common/desired-stage.ts';
 import type { Settings } from '../../common/options.ts';
 import { unitPlaces } from '../../common/places.ts';
-import { type SeenOrigin, withOrigin } from '../origin/with-origin.ts';
+import { byOrigin, type SeenOrigin, withOrigin } from '../origin/with-origin.ts';
 import { givenFor, secure } from './desired.ts';
 import type { Given } from './given.ts';
 import { type Goal, goalOf, secretKeysOf, sharedLinksOf } from './goal.ts';
@@ -116,7 +116,10 @@ const observeAndWrap = async <O extends Securable>(
 export const securedArguments = async <O extends Securable>(
   layout: SecuredLayout<O>,
   asked: Parameters<Check<O>>,
-): Promise<Parameters<Check<O>>> => (await observeAndWrap(layout, asked, true))?.given ?? asked;
+): Promise<Parameters<Check<O>>> => {
+  const { given } = await byOrigin(layout.homeOf, asked);
+  return (await observeAndWrap(layout, given, true))?.given ?? given;
+};
 
 const checking =
   <O extends Securable>(layout: SecuredLayout<O>, check: Check<O>, scope: 'local' | 'cluster'): Check<O> =>

@@ -1,5 +1,5 @@
 /** Records a doubt about a bookie's copies, restarts the bookie, has every entry verified, and ends the doubt. Pure. */
-import type { ProfileInput } from '../../../../engine/profile/profile.ts';
+import type { BaseFacts, ProfileInput } from '../../../../engine/profile/profile.ts';
 import type { Facts } from '../../../../model/facts.ts';
 import { isNoted } from '../../../../model/note.ts';
 import { lastKnown } from '../../../../model/reading.ts';
@@ -41,7 +41,7 @@ const hasRoom = (options: BookkeeperOptions, { volumes }: Observed): boolean =>
   volumes.value.slice(0, -1).some((volume) => usedShare(volume) < fullFrom(options));
 
 /** Another bookie that is away, and may come back. */
-const awaitedBookie = (input: Input, facts: Facts, registry: Registry, own: string): string | undefined =>
+const awaitedBookie = (input: Input, facts: BaseFacts, registry: Registry, own: string): string | undefined =>
   registry.known.find(
     (id) =>
       id !== own &&
@@ -58,7 +58,7 @@ const awaitedBookie = (input: Input, facts: Facts, registry: Registry, own: stri
  */
 export const unmendableLedgers = (
   input: Input,
-  facts: Facts,
+  facts: BaseFacts,
   { damage, zookeeper: { nodes } }: Observed,
 ): readonly string[] => {
   if (damage?.doubt === undefined || nodes === undefined) return [];
