@@ -38,8 +38,6 @@ export const command: Command = {
         'ledgers: --yes is for recover and give-up, and recover takes no --gone',
         'ledgers',
       );
-    const { listLedgers, recoverLedgers, giveUpLedgers } = await import('../wiring/ledgers.ts');
-    if (verb === undefined) return listLedgers(ctx);
-    return verb === 'recover' ? recoverLedgers(ctx, volumes) : giveUpLedgers(ctx);
+    return (await import('../wiring/ledgers.ts')).runLedgers(ctx, verb ?? 'list', volumes);
   },
 };

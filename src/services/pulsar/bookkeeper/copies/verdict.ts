@@ -17,6 +17,11 @@ const say = defineCheck(
   'that each copy can be read',
 );
 
+export const lostMeasure = {
+  name: 'ledgers_lost',
+  help: 'Ledgers whose copies were all on hosts that are gone.',
+};
+
 /** The names of the bookies with these standings. */
 type Named = (...standings: readonly Standing[]) => string;
 
@@ -103,12 +108,6 @@ export const evaluateCopies = (subject: Subject, base: BaseFacts, observed: Obse
   const pause = clusterPause(base.roles, base.at);
   return {
     ...verdictOf(view, copies, named, pause && describeClusterPause(pause)),
-    ...(copies && {
-      measure: {
-        name: 'ledgers_lost',
-        help: 'Ledgers whose copies were all on hosts that are gone.',
-        value: copies.lost,
-      },
-    }),
+    ...(copies && { measure: { ...lostMeasure, value: copies.lost } }),
   };
 };
