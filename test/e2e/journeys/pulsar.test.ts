@@ -19,6 +19,7 @@ import {
   zones,
 } from '../../support/pulsar/journey.ts';
 import { overlapping, restartsOf, untilAtRest } from '../../support/pulsar/rolls.ts';
+import { declareTenant } from '../../support/pulsar/tenants-step.ts';
 
 beginJourney('journey-pulsar', async () => ({
   tls: { plain: 'closed' },
@@ -42,6 +43,8 @@ step('three blank hosts form a cluster that refuses strangers', async () => {
   expect(await client.knock({ host: hosts[0]?.address ?? '', port: 6650 })).toMatchObject({ refused: true });
   expect(await restartsOf(hosts)).toEqual([]);
 });
+
+step('an application uses a declared namespace with a token from the agent', declareTenant);
 
 step('a setting and a second key for tokens reach one broker at a time', async () => {
   const { cluster, hosts, brokers } = journey;
@@ -85,4 +88,5 @@ step('a host is lost for good, and a blank one takes its place', async () => {
   await untilAtRest(journey.hosts);
   await untilFlowing(perLedger);
   await operate(heir, 'check --cluster');
+  expect(await operate(heir, 'ledgers')).toContain('0 short of a copy, 0 unreachable, 0 lost');
 });

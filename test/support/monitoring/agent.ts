@@ -12,6 +12,7 @@ import type { BackupJobStatus } from '../../../src/model/backup-status.ts';
 import type { Overview } from '../../../src/model/overview.ts';
 import { known } from '../../../src/model/reading.ts';
 import type { ClaimEntry } from '../../../src/model/roles.ts';
+import { defineCheck } from '../../../src/services/common/check-verdict.ts';
 import type { RecordedRole } from '../../../src/services/common/replication/recorded-role.ts';
 import { backupAgeVerdict } from '../../../src/services/common/verdict-backup.ts';
 import { verificationVerdict } from '../../../src/services/common/verdict-verification.ts';
@@ -19,6 +20,7 @@ import type { SemiSyncState, ServerState } from '../../../src/services/mysql/obs
 import type { TlsState } from '../../../src/services/mysql/tls/state.ts';
 import { tlsVerdicts } from '../../../src/services/mysql/tls/verdict.ts';
 import { diskVerdict, lagVerdict, readOnlyVerdict } from '../../../src/services/mysql/verdicts.ts';
+import { lostMeasure } from '../../../src/services/pulsar/bookkeeper/copies/verdict.ts';
 import { overviewSamples } from '../../../src/status/overview/health.ts';
 import { snapshotOf } from '../builders/daemon.ts';
 import * as by from '../builders/mysql.ts';
@@ -34,6 +36,7 @@ export interface Readings {
   readonly cluster?: State;
   /** Of a cluster without MySQL. */
   readonly overview?: Overview;
+  readonly lostLedgers?: number;
   readonly writable?: boolean;
   /** A second epoch, and when it was activated. */
   readonly moved?: { readonly to: string; readonly at: number; readonly claim: Partial<ClaimEntry> };
@@ -101,9 +104,14 @@ const mysqlOf = (self: string, readings: Readings) => {
   };
 };
 
+const copiesVerdict = ({ lostLedgers = 0 }: Readings) => ({
+  ...defineCheck('copies', 'quorum', '', '')(lostLedgers > 0 ? 'fail' : 'pass', '', ''),
+  ...{ service: 'bookkeeper', durationMs: 0, measure: { ...lostMeasure, value: lostLedgers } },
+});
+
 export const agentView = (self: string, readings: Readings = {}): View => {
   const { facts, verdicts } = readings.overview
-    ? { facts: by.facts(self), verdicts: [] }
+    ? { facts: by.facts(self), verdicts: [copiesVerdict(readings)] }
     : mysqlOf(self, readings);
   const { converged = true, paused, refused } = readings;
   const clock = new FakeClock();

@@ -57,6 +57,13 @@ describe.for([
   });
 });
 
+it("the configuration of Pulsar's start page needs the same policy", async () => {
+  const file = join(room, 'agent.yaml');
+  writeFileSync(file, read('pulsar', 'secure.yaml'));
+  expect((await loadConfig(file, profiles)).warnings).toEqual([]);
+  expect(JSON.parse(read('pulsar', 'policy.json'))).toEqual(await policyOf(file, { reviews: true }));
+});
+
 it('the primary is probed for a stalled disk', async () => {
   const { config } = await loadConfig(configured('.'), profiles);
   expect(valueAt(config.services, ['mysql', 'options', 'write_probe'])).toBeDefined();
