@@ -45,8 +45,12 @@ beforeAll(async () => {
     'sh',
     '-ec',
     `echo ${host.address} ${balancer} >> /etc/hosts
-    agent authority > /root/ca.pem; agent token orders --expires 90d > /root/orders.token`,
+    agent authority > /root/ca.pem`,
   ]);
+  await host.writeFile(
+    '/root/orders.token',
+    await host.run(['agent', 'token', 'orders', '--expires', '90d']),
+  );
 }, 1_800_000);
 afterAll(() => cluster?.down(), 120_000);
 

@@ -27,6 +27,8 @@ const headings: { readonly [folder: string]: string } = {
   common: 'several profiles',
   java: "Pulsar's servers",
   security: "Pulsar's servers",
+  origin: "Pulsar's servers",
+  tenants: 'broker',
   client: 'pulsar-client',
   proxy: 'pulsar-proxy',
   described: 'service',

@@ -4,6 +4,7 @@ import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import type { Settings } from '../../common/options.ts';
 import type { Base } from '../java/desired-defaults.ts';
 import { brokersMessageBytes, frameFor, usualMessageBytes } from '../java/message-size.ts';
+import { isNewPulsar } from '../origin/given.ts';
 import { boundKeys, boundProblems } from './bounds.ts';
 import type { BookkeeperOptions } from './options.ts';
 
@@ -55,6 +56,8 @@ export const baseSettings = (
   // A bookie exits when its ZooKeeper session expires, by BookKeeper's default after 10 s.
   zkTimeout: 30_000,
   ...fitted(base.defaults ?? withoutDistribution, options.settings),
+  // Until then, brokers put new ledgers on a dead bookie.
+  ...(isNewPulsar(options) && { zkTimeout: 20_000 }),
   ...formats(options.settings, base, hasData),
   nettyMaxFrameSizeBytes: frameBytes(brokersMessageBytes(config) ?? 0, base),
 });
