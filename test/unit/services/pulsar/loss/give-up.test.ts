@@ -78,3 +78,9 @@ it.each([
   expect((await run([{ ...lost, custom }], [path, naming(0)])).done).toContainEqual({ path });
   expect((await run([{ ...lost, custom }], [path, naming(7)])).done).not.toContainEqual({ path });
 });
+
+it('counts a ledger as lost whose copies are all damaged, although its bookies run', async () => {
+  const read = readerOf(withLedgers(initialised(), [lost, lost]));
+  const { lost } = await surveyLedgers(eachLedger(read), () => 'doubted', ['1']);
+  expect(lost.map(({ id }) => id)).toEqual(['1']);
+});
