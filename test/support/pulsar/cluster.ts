@@ -127,6 +127,9 @@ export const pulsarClient = async (
   const argv = [join(distribution, 'bin/pulsar-client'), ...command];
   const options = { env, deadlineMs: 180_000, signal: new AbortController().signal };
   const { code, stdout, stderr } = await runChild(argv, options);
-  if (code !== 0) throw new Error(`${command.join(' ')}: ${stdout.slice(-2000)}${stderr.slice(-2000)}`);
+  if (code !== 0)
+    throw new Error(
+      `${command.join(' ')}: ${stdout.replaceAll(/^\tat .*\n/gm, '').slice(-2000)}${stderr.slice(-2000)}`,
+    );
   return stdout;
 };
