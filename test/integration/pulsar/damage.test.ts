@@ -116,10 +116,11 @@ const fillUnseen = async (hosts: readonly LabHost[]): Promise<void> => {
   await unload();
   await vi.waitFor(() => send(0), patiently);
   await send(20);
-  const text = 'No space left on device';
-  const since = Date.now();
+  const failures = (host: LabHost): number => logOf(host).split('Exception flushing ledgers').length;
+  // A single failed flush may do no harm.
+  const goals = hosts.map((host) => ({ host, goal: failures(host) + 4 }));
   for (const { dir } of hosts) await run(['dd', 'if=/dev/zero', `of=${dir}/ledgers/filler`, 'bs=1k']);
-  while (!hosts.every((host) => bookieOf(host).lastLogged({ text, since, until: Date.now() })))
+  while (goals.some(({ host, goal }) => failures(host) < goal))
     await send(20);
   for (const { dir } of hosts) rmSync(`${dir}/ledgers/filler`);
   await send(20);
@@ -190,13 +191,13 @@ it('doubts a bookie whose disk was full while no agent looked, until it has rest
   });
   await restartInTurn(host);
   await untilDoubt([host], false);
-  expect(rewrittenOn(host)).toBeGreaterThan(0);
   // Neither compaction nor the next start brings the damage back.
   await api(host, 'bookie/gc', { method: 'PUT' });
   await vi.waitFor(async () => expect(await api(host, 'bookie/gc')).toContain('false'), patiently);
   await bookieOf(host).process?.stop();
   await untilServing();
   await readAllWithout(bookies.host(2));
+  expect(rewrittenOn(host)).toBeGreaterThan(0);
 }, 900_000);
 
 it('mends three bookies whose disks were full at once, from their journals', async () => {
