@@ -10,6 +10,9 @@ const topics = '/managed-ledgers';
 const policies = '/admin/policies';
 /** Where a topic is whose name has no namespace. */
 const preset = 'public/default';
+const presetTopics = `${topics}/${preset}/persistent`;
+/** A mere lookup creates this topic, as the check of a client host does. */
+const presetEvents = `${presetTopics}/__change_events`;
 
 export const namespacePaths: ZnodePaths = {
   data: [`${topics}/${preset}`, `${policies}/${preset}`],
@@ -38,7 +41,7 @@ export const listNamespaces = async (
   const children = [topics, policies].flatMap((folder) =>
     tenantsIn(folder).map((tenant) => `${folder}/${tenant}`),
   );
-  const nodes = top && (await read({ children }));
+  const nodes = top && (await read({ children, data: [presetTopics, presetEvents], counts: true }));
   if (nodes === undefined) return undefined;
   const namesIn = (folder: string): readonly string[] =>
     tenantsIn(folder)
@@ -46,7 +49,8 @@ export const listNamespaces = async (
       .toSorted();
   const known = new Set(namesIn(policies));
   const used = namesIn(topics);
-  return { known: [...known], used, orphaned: used.filter((name) => !known.has(name)) };
+  const isIdle = presetEvents in nodes.data && nodes.counts?.[presetTopics] === 1;
+  return { known: [...known], used: used.filter((name) => name !== preset || !isIdle), orphaned: used.filter((name) => !known.has(name)) };
 };
 
 /** By namespace: over how many bookies its topics are spread. Only those that set it. */

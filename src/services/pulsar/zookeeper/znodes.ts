@@ -10,6 +10,8 @@ export interface ZnodePaths {
   readonly binary?: true;
   /** The versions of the data are wanted too. */
   readonly versions?: true;
+  /** So are the numbers of their children, whose list may be too long to read. */
+  readonly counts?: true;
 }
 
 /** The results by path. A znode that does not exist is left out. */
@@ -17,6 +19,7 @@ export interface Znodes {
   readonly data: { readonly [path: string]: string };
   readonly children: { readonly [path: string]: readonly string[] };
   readonly versions?: { readonly [path: string]: number };
+  readonly counts?: { readonly [path: string]: number };
 }
 
 export type ZnodesAnswer =
@@ -49,10 +52,12 @@ const namesIn = (bytes: Buffer): readonly string[] => {
 
 /** The stat follows the data. Two zxids and two times come before the version. */
 const versionIn = (body: Buffer): number => body.readInt32BE(4 + field(body, 0).length + 32);
+/** Three versions, the owner and the data's length come before the number of children. */
+const countIn = (body: Buffer): number => body.readInt32BE(4 + field(body, 0).length + 56);
 
 export const readZnodes = (
   answer: LineAnswer,
-  { data, children, binary, versions }: ZnodePaths,
+  { data, children, binary, versions, counts }: ZnodePaths,
 ): ZnodesAnswer => {
   const read = readSession(answer, (replyTo): Znodes => {
     const bodyOf = (number: number): Buffer | undefined => {
@@ -71,6 +76,7 @@ export const readZnodes = (
       data: each(data, 0, (body) => field(body, 0).toString(binary ? 'latin1' : 'utf8')),
       children: each(children, data.length, namesIn),
       ...(versions && { versions: each(data, 0, versionIn) }),
+      ...(counts && { counts: each(data, 0, countIn) }),
     };
   });
   return read.kind === 'read' ? { kind: 'read', nodes: read.value } : read;
