@@ -5,8 +5,8 @@ import { parse, stringify } from 'yaml';
 import type { Host } from '../../../lab/bed/index.ts';
 import { type Cluster, layCluster, secretName, secrets } from '../../../lab/cluster/cluster.ts';
 import { untilAnswered, untilConverged } from '../../../lab/cluster/look.ts';
+import { textOf } from '../../support/architecture/graph.ts';
 import { operate } from '../../support/journey/steps.ts';
-import { textOf } from '../../support/manual.ts';
 import { foundBy, frugalJava, pulsarImage, yaml } from '../../support/pulsar/hosts.ts';
 
 const balancer = 'events-brokers-0123abcd.elb.eu-west-1.amazonaws.com';

@@ -1,7 +1,7 @@
 /** A dead broker's topics move after a short session, and a living broker's stay. It prints how long Pulsar's client waits. */
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { zookeeperReport } from '../../../src/cluster/reports/zookeeper.ts';
 import { startCluster } from '../../support/pulsar/cluster.ts';
 import { pulsarHome } from '../../support/pulsar/distribution.ts';
@@ -19,7 +19,7 @@ let lab: Lab;
 let senders: Senders;
 let hosts: readonly LabHost[] = [];
 
-const untilSent = (since = Date.now()) => expect.poll(() => senders.haveSent(since), patiently).toBe(true);
+const untilSent = (since = Date.now()) => vi.waitUntil(() => senders.haveSent(since), patiently);
 
 beforeAll(async () => {
   const distribution = await pulsarHome();
