@@ -10,6 +10,7 @@ import { postgresqlMemberProfile, postgresqlProfile } from './postgresql/index.t
 import { bookkeeperProfile } from './pulsar/bookkeeper/index.ts';
 import { placesOf as bookiePlaces, unitName as bookieUnit } from './pulsar/bookkeeper/places.ts';
 import { brokerProfile } from './pulsar/broker/index.ts';
+import { unloadingOutdated } from './pulsar/broker/outdated/index.ts';
 import { placesOf as brokerPlaces } from './pulsar/broker/places.ts';
 import { pulsarClientProfile } from './pulsar/client/index.ts';
 import { confOf } from './pulsar/client/observe.ts';
@@ -50,7 +51,7 @@ export const profiles: readonly AnyProfile[] = [
   ),
   binder(
     versioned(
-      secured(withMetadataRules(withTenants(brokerProfile), metadata.broker), {
+      secured(withMetadataRules(withTenants(unloadingOutdated(brokerProfile)), metadata.broker), {
         homeOf: brokerPlaces,
         plainPorts: ({ port, web_port }) => [port, web_port],
       }),

@@ -70,6 +70,7 @@ step('status promises nothing while a replaced host has left ledgers with one co
   await formPulsar(pulsar, {});
   await firstBookieWrites(false);
   traffic = await startTraffic(pulsar, { name: 'kept', everyMs: 500, quick: true });
+  await client('produce', `${namespace}/idle`, '-m', 'only');
   await untilFlowing(traffic, {}, 25);
   await firstBookieWrites(true);
   await autorecovery(false);
@@ -109,6 +110,10 @@ step('a kept volume brings every acknowledged message back', async () => {
   await untilHealthy(host(1), {});
   await untilFlowing(traffic, {});
   expect(shortfallsIn(await traffic.finish())).toEqual([]);
+  // No write has made its broker look for the ledger's new bookies.
+  expect(await client('consume', `${namespace}/idle`, '-s', 'late', '-p', 'Earliest')).toContain(
+    'content:only',
+  );
 });
 
 step('readers go on after ledgers that are given up', async () => {

@@ -8,22 +8,24 @@ export interface GivenLedger {
   /** The ensemble of each segment. A segment has `entries` entries. */
   readonly on: readonly (readonly number[])[];
   readonly entries?: number;
+  readonly isOpen?: true;
   readonly quorums?: readonly [write: number, ack: number];
   readonly custom?: { readonly [key: string]: string };
 }
 
-/** Closed, and of 1 MiB. */
+/** A closed one has 1 MiB. */
 export const ledgerMetadata = ({
   on,
   entries = 10,
+  isOpen,
   quorums: [write, ack] = [2, 2],
   custom = { 'pulsar/managed-ledger': 'shop/orders/persistent/new+%C3%A4' },
 }: GivenLedger): Buffer => {
   const body = encodeMessage(
     [1, write],
-    [3, 2 ** 20],
+    [3, isOpen ? 0 : 2 ** 20],
     [4, on.length * entries - 1],
-    [5, 3],
+    [5, isOpen ? 1 : 3],
     ...on.map(
       (members, at) =>
         [6, encodeMessage(...members.map((one) => [1, idOf(one)] as const), [2, at * entries])] as const,

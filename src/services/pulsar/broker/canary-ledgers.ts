@@ -48,7 +48,7 @@ const indexesOf = (topics: readonly string[]): readonly Index[] => [
 ];
 
 /** BookKeeper's hierarchical layout has more levels for numbers beyond a Java int. */
-const pathOf = (ledger: bigint): string =>
+export const ledgerPathOf = (ledger: bigint): string =>
   ledger < 2n ** 31n - 1n
     ? String(ledger)
         .padStart(10, '0')
@@ -63,7 +63,7 @@ const compressed = '\x47\x78';
 const ledgerPaths = ({ ledgersIn }: Index, data = ''): readonly string[] => {
   try {
     const ledgers = data.startsWith(compressed) ? [] : ledgersIn(decodeMessage(Buffer.from(data, 'latin1')));
-    return ledgers.flatMap((ledger) => (ledger === undefined || ledger < 0n ? [] : [pathOf(ledger)]));
+    return ledgers.flatMap((ledger) => (ledger === undefined || ledger < 0n ? [] : [ledgerPathOf(ledger)]));
   } catch (error) {
     if (error instanceof RangeError) return [];
     throw error;

@@ -28,7 +28,7 @@ const faultOf = (answer: LineAnswer): ProviderError => {
  * A client for any broker's admin API, at its registered address; undefined if that is unknown. It goes through `Lines`,
  * which use TLS wherever clients do. With HTTP/1.0, the body ends when the broker closes the connection.
  */
-const adminOf = (
+export const adminOf = (
   lines: Lines,
   { nodes, name }: { readonly nodes: Znodes | undefined; readonly name: string },
   token: Secret | undefined,
