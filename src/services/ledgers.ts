@@ -26,7 +26,10 @@ export interface LedgersAnswer extends Survey {
   readonly stillListing?: readonly string[];
 }
 
-const survey = ({ gone }: LedgersRequest, { view, read, unmendable }: Ledgers): Promise<Survey> => {
+const survey = (
+  { gone }: LedgersRequest,
+  { view, read, unmendable, intact, nameOf }: Ledgers,
+): Promise<Survey> => {
   const stopped = view.registry.known.filter((id) => !isRegistered(id, view.registry));
   const wrong = gone.find((id) => !stopped.includes(id));
   if (wrong !== undefined)
@@ -34,6 +37,13 @@ const survey = ({ gone }: LedgersRequest, { view, read, unmendable }: Ledgers): 
       'refused',
       `${wrong} is not a stopped bookie`,
       stopped.length === 0 ? 'leave out --gone: all bookies run' : `name one of ${stopped.join(', ')}`,
+    );
+  const kept = gone.find((id) => intact.includes(id));
+  if (kept !== undefined)
+    throw new OperatorError(
+      'refused',
+      `${nameOf(kept)} still has its data`,
+      'start it; if that data is useless, move it away first',
     );
   return surveyLedgers(
     eachLedger(read),
@@ -89,7 +99,7 @@ const nothingLost = ({ unreachable }: Survey, { view, nameOf }: Ledgers): Operat
   return new OperatorError(
     'refused',
     `no ledger is lost: ${down.map(nameOf).join(', ')} may come back`,
-    `start it; only if its data is gone for good, add ${down.map((id) => `--gone ${id}`).join(' ')}`,
+    'start it; add --gone BOOKIE only for one whose data is gone for good',
   );
 };
 

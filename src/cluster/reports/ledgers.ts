@@ -10,6 +10,8 @@ const copies = z.object({
   short: z.number(),
   /** Their size. */
   bytes: z.number(),
+  /** Some are still open, and their size is not known. */
+  hasOpen: z.boolean().optional(),
   /** How long the copying will take at its pace so far. */
   leftMs: z.number().optional(),
   /** Ledgers with entries only on bookies that are down. */
@@ -38,9 +40,11 @@ export const ledgersReport = declareReport("A bookie's view of the ledgers", {
 export interface Work {
   readonly ledgers: number;
   readonly bytes: number;
+  /** Some are still open, and count as empty. */
+  readonly hasOpen?: boolean | undefined;
   /** Undefined until the copying has begun. */
   readonly leftMs?: number | undefined;
 }
 
-export const describeWork = ({ ledgers, bytes, leftMs }: Work): string =>
-  `${counted(ledgers, 'ledger')} (${showSize(bytes)}) left to copy${leftMs === undefined ? '' : `, about ${showDuration(leftMs)}`}`;
+export const describeWork = ({ ledgers, bytes, hasOpen, leftMs }: Work): string =>
+  `${counted(ledgers, 'ledger')} (${showSize(bytes)}${hasOpen ? ', and open ones of unknown size' : ''}) left to copy${leftMs === undefined ? '' : `, about ${showDuration(leftMs)}`}`;

@@ -4,10 +4,10 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { parse, stringify } from 'yaml';
 import type { Host } from '../../../lab/bed/index.ts';
 import { type Cluster, layCluster, secretName, secrets } from '../../../lab/cluster/cluster.ts';
-import { untilAnswered, untilConverged } from '../../../lab/cluster/look.ts';
+import { untilConverged } from '../../../lab/cluster/look.ts';
 import { textOf } from '../../support/architecture/graph.ts';
 import { operate } from '../../support/journey/steps.ts';
-import { foundBy, frugalJava, pulsarImage, yaml } from '../../support/pulsar/hosts.ts';
+import { foundBy, frugalJava, pulsarImage, untilWell, yaml } from '../../support/pulsar/hosts.ts';
 
 const balancer = 'events-brokers-0123abcd.elb.eu-west-1.amazonaws.com';
 const limitMs = 600_000;
@@ -82,7 +82,7 @@ const client = async (settings: string, command: string): Promise<string> => {
 it(
   "serves an application that verifies the balancer's name",
   async () => {
-    await untilAnswered(host, ['check', 'broker', '--verbose'], 0, 'declared', limitMs);
+    await untilWell([host], ['bookkeeper/volumes'], 90_000);
     expect(await client(application, 'produce shop/orders/new -m first')).toContain(
       '1 messages successfully',
     );

@@ -120,8 +120,7 @@ const fillUnseen = async (hosts: readonly LabHost[]): Promise<void> => {
   // A single failed flush may do no harm.
   const goals = hosts.map((host) => ({ host, goal: failures(host) + 4 }));
   for (const { dir } of hosts) await run(['dd', 'if=/dev/zero', `of=${dir}/ledgers/filler`, 'bs=1k']);
-  while (goals.some(({ host, goal }) => failures(host) < goal))
-    await send(20);
+  while (goals.some(({ host, goal }) => failures(host) < goal)) await send(20);
   for (const { dir } of hosts) rmSync(`${dir}/ledgers/filler`);
   await send(20);
 };
@@ -237,7 +236,11 @@ it('restores the copies of a bookie that does not come back from its restart', a
   const id = String(reportOf(host).bookie);
   const ledgersOf = async (topic: string): Promise<string> =>
     JSON.stringify(
-      JSON.parse(await admin(broker, 'GET', `persistent/${topic}/internalStats?metadata=true`)).ledgers,
+      // A broker does not watch the metadata of the ledger that it writes.
+      JSON.parse(await admin(broker, 'GET', `persistent/${topic}/internalStats?metadata=true`)).ledgers.slice(
+        0,
+        -1,
+      ),
     );
   const isNeeded = async () => (await Promise.all(topics.map(ledgersOf))).join().includes(id);
   expect(await isNeeded()).toBe(true);

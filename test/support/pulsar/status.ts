@@ -36,7 +36,9 @@ export const cycled = async (lab: Lab): Promise<() => Promise<Overview>> => {
       facts: { ...facts, ...host.base() },
       own,
       details: { stages: [], verdicts },
-      profiles: Object.fromEntries(host.services.map(({ bound }) => [bound.name, bound.profile])),
+      profiles: Object.fromEntries(
+        lab.hosts.flatMap(({ services }) => services).map(({ bound }) => [bound.name, bound.profile]),
+      ),
       remembered,
       failover: inputIn().failover,
     });

@@ -20,7 +20,10 @@ export const evaluateStore = (canary: Canary, journal: string, answers: boolean)
     case 'done':
       return say('pass', 'done', 'the bookie stored the entry and returned it');
     case 'read-only':
-      return say('degraded', 'read-only', 'see the checks state and disk');
+      return {
+        ...say('degraded', 'read-only', 'see the checks state and disk'),
+        remedy: 'if its disk is full, grow the volume; a drain needs nothing',
+      };
     case 'barred':
       return say('unknown', 'not let in', 'the bookie requires authentication');
     case 'hangs':

@@ -3,12 +3,13 @@ import type { BaseFacts, ProfileInput, ServicePorts } from '../../../engine/prof
 import type { CallContext } from '../../../model/call.ts';
 import type { AgentConfig } from '../../../model/config.ts';
 import { OperatorError, ProviderError } from '../../../model/errors.ts';
-import { unknown } from '../../../model/reading.ts';
+import { lastKnown, unknown } from '../../../model/reading.ts';
 import { znodesAt } from '../bookkeeper/copies/ledgers.ts';
 import { type LedgerView, ledgerViewOf } from '../bookkeeper/copies/view.ts';
 import { unmendableLedgers } from '../bookkeeper/doubt/desired.ts';
 import { nameOfBookie } from '../bookkeeper/holders.ts';
 import { observe } from '../bookkeeper/observe.ts';
+import { bookieOn } from '../bookkeeper/observed.ts';
 import { type BookkeeperOptions, optionsSchema as bookieSchema } from '../bookkeeper/options.ts';
 import { placesOf as bookiePlaces } from '../bookkeeper/places.ts';
 import { observeBroker } from '../broker/observe.ts';
@@ -33,6 +34,8 @@ export interface Ledgers extends Pick<GiveUpPorts, 'read' | 'change'> {
   readonly view: LedgerView;
   /** Ledgers with an entry of which every copy is damaged. */
   readonly unmendable: readonly string[];
+  /** The bookies whose agents find their data. */
+  readonly intact: readonly string[];
   readonly nameOf: (bookie: string) => string;
   /** Undefined on a host without a broker. */
   readonly unload: GiveUpPorts['unload'] | undefined;
@@ -116,6 +119,13 @@ export const openLedgers = async (host: PulsarHost): Promise<Ledgers> => {
       ...(bookie?.unmendable ?? []),
       ...base.peers.flatMap(({ status }) => bookieReport.fresh(status, service).unmendable),
     ],
+    intact: [
+      bookie && bookieOn(lastKnown(bookie.seen.volumes)?.value ?? []),
+      ...base.peers
+        .map(({ status }) => bookieReport.fresh(status, service))
+        .filter(({ holds }) => holds)
+        .map((one) => one.bookie),
+    ].flatMap((id) => id ?? []),
     nameOf: (id) => nameOfBookie(service, base, id),
     read: znodesAt(server.lines, from, call.signal),
     change: changesAt(server.lines, from, call.signal),

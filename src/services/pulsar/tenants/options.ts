@@ -8,13 +8,21 @@ import { role } from '../security/options.ts';
 export const unlimited = -1;
 
 /** Pulsar counts seconds in 32 bits. */
-const times = { parse: parseDuration, most: 24_000 * 86_400_000, example: '7d', range: 'up to 24000d, ' };
-const sizes = { parse: parseSize, most: Number.MAX_SAFE_INTEGER, example: '10GiB', range: '' };
+const times = {
+  parse: parseDuration,
+  most: 24_000 * 86_400_000,
+  example: '7d',
+  range: 's, m, h or d, up to 24000d',
+};
+const sizes = { parse: parseSize, most: Number.MAX_SAFE_INTEGER, example: '10GiB', range: 'KiB, MiB or GiB' };
 
 const limit = ({ parse, most, example, range }: typeof times, unit: number, units: string) =>
   parsed(
     'text',
-    { wanted: `one or more whole ${units}, ${range}such as ${example}, or unlimited`, example },
+    {
+      wanted: `a number with a unit (${range}) that makes whole ${units}, such as ${example}, or unlimited`,
+      example,
+    },
     (text) => {
       if (text === 'unlimited') return unlimited;
       const value = parse(String(text)) ?? 0;

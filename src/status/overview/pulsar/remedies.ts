@@ -26,6 +26,8 @@ const remediesOf = (profile: string): { readonly [check: string]: string } => ({
   bookies: awaitBookies,
   storage: awaitBookies,
   'state degraded': readOnly,
+  'ledgers degraded':
+    'agent status --watch # once its disks have room, the agent verifies and mends its copies',
   'registered degraded': readOnly,
   registered: `systemctl restart ${unitNameOf(profile)} # if it lasts while ZooKeeper serves`,
   volumes: "mount a volume at each of the bookie's directories, on new hosts that replace these one by one",

@@ -18,6 +18,7 @@ export interface Placement {
 export interface LedgerGroup extends Placement {
   readonly ledgers: number;
   readonly bytes: number;
+  readonly hasOpen?: true;
   /** The first few. */
   readonly topics: readonly string[];
 }
@@ -63,11 +64,12 @@ export const takeCensus = async (
     }
     const [placement, { topic }] = [placementOf(ledger), ownerOf(ledger)];
     const key = JSON.stringify(placement);
-    const { ledgers = 0, bytes = 0, topics = [] } = groups.get(key) ?? {};
+    const { ledgers = 0, bytes = 0, hasOpen, topics = [] } = groups.get(key) ?? {};
     groups.set(key, {
       ...placement,
       ledgers: ledgers + 1,
       bytes: bytes + ledger.bytes,
+      ...((hasOpen || ledger.entries === undefined) && { hasOpen: true }),
       topics: topic === undefined || topics.includes(topic) ? topics : firstTopics([...topics, topic]),
     });
   }

@@ -3,7 +3,7 @@ import { runningMs } from '../../../../lib/running.ts';
 import type { Registry } from '../registry.ts';
 import { type Census, takeCensus } from './census.ts';
 import { eachLedger, type ReadZnodes } from './ledgers.ts';
-import { costOf, type Pace, paceAfter, workOf } from './pace.ts';
+import { type Pace, paceAfter, workOf } from './pace.ts';
 
 export interface Count extends Census {
   /** No bookie has come, gone or become read-only since the census began. So it has every ledger of those that take no writes. */
@@ -63,6 +63,6 @@ export class Counter {
     const key = keyOf(registry);
     const left = census.groups.filter(({ named }) => named.some((id) => !registry.writable.includes(id)));
     const before = this.#last?.key === key ? this.#last.pace : undefined;
-    this.#last = { census, key, pace: paceAfter(before, this.#now(), costOf(workOf(left))) };
+    this.#last = { census, key, pace: paceAfter(before, this.#now(), workOf(left)) };
   }
 }

@@ -11,6 +11,7 @@ export const workOf = (groups: readonly Work[], rate?: number): Work => {
   const work = {
     ledgers: groups.reduce((sum, { ledgers }) => sum + ledgers, 0),
     bytes: groups.reduce((sum, { bytes }) => sum + bytes, 0),
+    ...(groups.some(({ hasOpen }) => hasOpen) && { hasOpen: true }),
   };
   return { ...work, leftMs: rate === undefined ? undefined : Math.ceil(costOf(work) / rate / 1000) * 1000 };
 };
@@ -19,10 +20,15 @@ export const workOf = (groups: readonly Work[], rate?: number): Work => {
 export interface Pace {
   readonly mono: number;
   readonly cost: number;
+  readonly ledgers: number;
   readonly rate?: number;
 }
 
-export const paceAfter = (before: Pace | undefined, mono: number, cost: number): Pace =>
-  before === undefined || cost >= before.cost || cost === 0 || mono <= before.mono
-    ? { mono, cost }
-    : { ...before, rate: (before.cost - cost) / (mono - before.mono) };
+export const paceAfter = (before: Pace | undefined, mono: number, work: Work): Pace => {
+  const [cost, { ledgers }] = [costOf(work), work];
+  if (before === undefined || ledgers >= before.ledgers || cost === 0 || mono <= before.mono)
+    return { mono, cost, ledgers };
+  // The cost grows when open ledgers are closed, and their size becomes known.
+  const done = Math.max(before.cost - cost, ((before.ledgers - ledgers) * cost) / ledgers);
+  return { ...before, rate: done / (mono - before.mono) };
+};

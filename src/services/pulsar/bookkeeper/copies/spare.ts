@@ -5,6 +5,7 @@ import { describeWork } from '../../../../cluster/reports/ledgers.ts';
 import type { BaseFacts } from '../../../../engine/profile/profile.ts';
 import { counted } from '../../../../lib/style.ts';
 import type { Observed } from '../observed.ts';
+import { firstTopics } from './census.ts';
 import { workOf } from './pace.ts';
 import { conditionOf, hasLastCopyOn } from './standing.ts';
 import { copiesOf, groupsOn, isConclusive, type LedgerView, ledgerViewOf, type Subject } from './view.ts';
@@ -39,12 +40,14 @@ export const drainObstacle = (view: LedgerView, id: string): string | undefined 
   const { registry, standingOf, doubted } = view;
   const inDoubt = doubted.filter((other) => other !== id);
   if (inDoubt.length > 0) return `the copies on ${inDoubt.join(', ')} are in doubt`;
-  if (registry.readOnly.includes(id)) return undefined;
   const others = registry.writable.filter((other) => other !== id && standingOf(other) === 'up').length;
-  const needed = Math.max(0, ...groupsOn(view, id).map(({ ensemble }) => ensemble));
-  return others < needed
-    ? `its ledgers need ${needed} bookies, and ${counted(others, 'other takes', 'others take')} writes: add a host`
-    : undefined;
+  const groups = groupsOn(view, id);
+  const wide = groups.filter(({ ensemble }) => ensemble > others);
+  // One that takes no writes anyway first gives away what it can.
+  if (wide.length === 0 || (registry.readOnly.includes(id) && wide.length < groups.length)) return undefined;
+  const needed = Math.max(...wide.map(({ ensemble }) => ensemble));
+  const [topic] = firstTopics(wide.flatMap(({ topics }) => topics));
+  return `its ledgers need ${needed} bookies, and ${counted(others, 'other takes', 'others take')} writes: add a host${topic === undefined ? '' : ` (one is of ${topic})`}`;
 };
 
 /** An instance refresh takes the next host as soon as the launch hook lets this one in. Waiting mends no lost ledger. */

@@ -46,7 +46,7 @@ const unreadable = ({ lost, unreachable, topics }: Copies, named: Named): CheckV
 const nextStep = ({ leftMs }: Copies, named: Named): string => {
   if (leftMs !== undefined) return 'the copies are being made';
   if (named('gone') !== '')
-    return 'the copying begins when a new host is in service, or after lostBookieRecoveryDelay';
+    return 'they are copied once a new host is in service, or after lostBookieRecoveryDelay';
   return named('down') === ''
     ? 'the agent verifies them'
     : 'they are copied after lostBookieRecoveryDelay, unless the bookie comes back';
@@ -73,7 +73,7 @@ const verdictOf = (
     return {
       ...say(
         'degraded',
-        found,
+        'copies are missing',
         `without ${named('gone', 'down', 'doubted') || 'a decommissioned bookie'}, ${work}`,
       ),
       remedy: `agent status --watch # take no other host away; ${nextStep(copies, named)}`,

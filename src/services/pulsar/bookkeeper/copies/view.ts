@@ -64,13 +64,16 @@ export const ledgerViewOf = (
   // An older census may name a bookie that has since been emptied and decommissioned.
   const isUsable =
     count?.isCurrent || count?.groups.every(({ named }) => named.every((id) => standings.has(id)));
+  // Ledgers also go when their topics are trimmed.
+  const mayCopy =
+    registry.underReplicated || registry.readOnly.length > 0 || [...standings.values()].includes('gone');
   return {
     registry,
     standingOf: (id) => standings.get(id) ?? 'gone',
     doubted: registry.known.filter((id) => standings.get(id) === 'doubted'),
     groups: isUsable ? count?.groups : undefined,
     isComplete: count?.isCurrent === true && count.unread === 0,
-    rate: count?.rate,
+    rate: mayCopy ? count?.rate : undefined,
   };
 };
 
@@ -89,11 +92,10 @@ export const copiesOf = (service: string, facts: BaseFacts, view: LedgerView): C
     lost = [],
   } = Object.groupBy(groups, (group) => conditionOf(group, standingOf));
   if (whole.length === groups.length && !isConclusive(view)) return undefined;
-  const { ledgers, bytes, leftMs } = workOf(short, rate);
+  const { ledgers, ...work } = workOf(short, rate);
   return {
     short: ledgers,
-    bytes,
-    leftMs,
+    ...work,
     unreachable: workOf(unreachable).ledgers,
     lost: workOf(lost).ledgers,
     topics: firstTopics((lost.length > 0 ? lost : unreachable).flatMap(({ topics }) => topics)),

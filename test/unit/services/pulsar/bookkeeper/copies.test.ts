@@ -167,3 +167,16 @@ it('a lost bookie keeps its cookie while a ledger needs it, and not because of u
   expect((await seen([on(3, 9)])).recover).toBeUndefined();
   expect((await seen([on(8, 9)], { listed: true })).recover).toBe('-skipUnrecoverableLedgers -deleteCookie');
 });
+
+it('does not pass open ledgers off as empty', async () => {
+  const { verdict } = await seen([on(1, 3), { ...on(1, 3), isOpen: true }]);
+  expect(verdict.because).toContain('2 ledgers (1 MiB, and open ones of unknown size)');
+});
+
+it('names the topic that holds up a drain, once the other ledgers are copied', async () => {
+  const draining = { writable: [2, 4], readOnly: [1] };
+  expect((await seen([on(1, 2, 4), on(1, 2)], draining)).drain).toBeUndefined();
+  expect((await seen([on(1, 2, 4)], draining)).drain).toMatch(
+    /need 3 bookies.*add a host.*shop\/orders\/new/,
+  );
+});

@@ -81,6 +81,6 @@ it.each([
 
 it('counts a ledger as lost whose copies are all damaged, although its bookies run', async () => {
   const read = readerOf(withLedgers(initialised(), [lost, lost]));
-  const { lost } = await surveyLedgers(eachLedger(read), () => 'doubted', ['1']);
-  expect(lost.map(({ id }) => id)).toEqual(['1']);
+  const found = await surveyLedgers(eachLedger(read), () => 'doubted', ['1']);
+  expect(found.lost.map(({ id }) => id)).toEqual(['1']);
 });
