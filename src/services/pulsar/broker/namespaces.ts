@@ -50,7 +50,11 @@ export const listNamespaces = async (
   const known = new Set(namesIn(policies));
   const used = namesIn(topics);
   const isIdle = presetEvents in nodes.data && nodes.counts?.[presetTopics] === 1;
-  return { known: [...known], used: used.filter((name) => name !== preset || !isIdle), orphaned: used.filter((name) => !known.has(name)) };
+  return {
+    known: [...known],
+    used: used.filter((name) => name !== preset || !isIdle),
+    orphaned: used.filter((name) => !known.has(name)),
+  };
 };
 
 /** By namespace: over how many bookies its topics are spread. Only those that set it. */
