@@ -82,7 +82,7 @@ const client = async (settings: string, command: string): Promise<string> => {
 it(
   "serves an application that verifies the balancer's name",
   async () => {
-    await untilWell([host], ['bookkeeper/volumes'], 90_000);
+    await untilWell([host], ['bookkeeper/zones'], 90_000);
     expect(await client(application, 'produce shop/orders/new -m first')).toContain(
       '1 messages successfully',
     );
