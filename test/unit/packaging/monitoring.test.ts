@@ -3,9 +3,11 @@ import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { agentView } from '../../support/monitoring/agent.ts';
 import { dashboard, rules } from '../../support/monitoring/shipped.ts';
+import { pulsarOverview } from '../../support/overview/pulsar.ts';
 
 const served = ['i-1', 'i-2']
   .flatMap((id) => agentView(id, { moved: { to: 'i-2', at: 0, claim: {} } }).metrics())
+  .concat(agentView('i-1', { overview: pulsarOverview({}) }).metrics())
   .flatMap(({ name, values }) =>
     values.map(({ labels = {} }) => [`hostkeel_${name}`, Object.keys(labels)] as const),
   );

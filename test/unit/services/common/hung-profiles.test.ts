@@ -120,11 +120,11 @@ describe('a bookie', () => {
     expect(rule(desired(silent === undefined ? seen : { ...seen, silent }))).toBeUndefined();
   });
 
-  it('is left alone while ledgers lack copies, while another takes no writes, and when it leaves', () => {
+  it('restarts although ledgers lack its copies, but not while another takes no writes, or when it leaves', () => {
     const lacking = bookkeeper.reached(
       bookkeeper.register(bookkeeper.initialised(), 2, 3).put('/ledgers/underreplication/ledgers/0000'),
     );
-    expect(rule(desired({ ...still, zookeeper: lacking }))).toBe('held');
+    expect(rule(desired({ ...still, zookeeper: lacking }))).toBe('governed');
     const closed = bookkeeper
       .register(bookkeeper.initialised(), 2)
       .put(`/ledgers/available/readonly/${bookkeeper.idOf(3)}`);
