@@ -50,6 +50,7 @@ it('forms from blank hosts, each server started once, the metadata made by one h
   const commands = lab.hosts.flatMap((host) => host.steps.filter((id) => id.includes('/command.run/')));
   expect(commands.toSorted()).toEqual([
     'bookkeeper/command.run/initnewcluster',
+    'bookkeeper/command.run/mark-origin',
     'broker/command.run/initialize-cluster-metadata',
   ]);
 }, 420_000);

@@ -32,7 +32,11 @@ export const incidents: { readonly [cluster: string]: Incident } = {
   healthy: onAll({}),
   async: onAll({ cluster: states.async }),
   'small-pulsar': { ...onAll(oneBroker), always: oneBroker },
-  'lost-ledgers': { ...on('i-1', { lostLedgers: 31 }, 'LedgersLost', 'CheckFailing i-1'), always: oneBroker },
+  'lost-ledgers': {
+    fires: ['LedgersLost', 'CheckFailing i-1'],
+    always: oneBroker,
+    host: (id) => ({ ...oneBroker, lostLedgers: id === 'i-1' ? 31 : 0 }),
+  },
   switchover: onAll(movedTo('i-2', { elected: 'switchover' })),
   failover: {
     fires: ['Failover', 'HostMissing'],
