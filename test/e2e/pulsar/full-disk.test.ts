@@ -87,7 +87,7 @@ it('names a full journal as the cause of its exits', async () => {
   const said = await untilAnswered(
     host,
     ['check', 'bookkeeper'],
-    2,
+    1,
     `the disk of its journal, ${journal}, is full`,
     limitMs,
   );

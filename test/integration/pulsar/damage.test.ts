@@ -236,13 +236,16 @@ it('restores the copies of a bookie that does not come back from its restart', a
   const id = String(reportOf(host).bookie);
   const ledgersOf = async (topic: string): Promise<string> =>
     JSON.stringify(
-      // A broker does not watch the metadata of the ledger that it writes.
       JSON.parse(await admin(broker, 'GET', `persistent/${topic}/internalStats?metadata=true`)).ledgers.slice(
         0,
         -1,
       ),
     );
-  const isNeeded = async () => (await Promise.all(topics.map(ledgersOf))).join().includes(id);
+  const isNeeded = async (): Promise<boolean> => {
+    // A broker keeps the metadata that a ledger had when it was opened.
+    await unload();
+    return (await Promise.all(topics.map(ledgersOf))).join().includes(id);
+  };
   expect(await isNeeded()).toBe(true);
   host.configure('bookkeeper', { settings: { ...settings, gcWaitTime: 700_000 } });
   await restartInTurn(host);
