@@ -58,7 +58,7 @@ const open = async ({ host, port }: Place) => {
 };
 
 /** Resolves when the broker has acknowledged all of them. */
-export const produce = async (place: Place, topic: string, count: number): Promise<void> => {
+export const produce = async (place: Place, topic: string, count: number, bytes = 0): Promise<void> => {
   const { ask, close } = await open(place);
   const ids: readonly Field[] = [
     [1, topic],
@@ -72,7 +72,7 @@ export const produce = async (place: Place, topic: string, count: number): Promi
       [1, 0],
       [2, number],
     ];
-    await ask(types.sendReceipt, types.send, send, metadata, Buffer.from(`message ${number}`));
+    await ask(types.sendReceipt, types.send, send, metadata, Buffer.from(`message ${number}`.padEnd(bytes)));
   }
   close();
 };
