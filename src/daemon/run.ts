@@ -25,7 +25,7 @@ import { Alerts } from './alerts/alerts.ts';
 import { BacklogWatch } from './backlog-watch.ts';
 import type { DepartureDeps } from './departure.ts';
 import { DiskWatch } from './disk/watch.ts';
-import { Events } from './events/events.ts';
+import { Events, type EventsDeps } from './events/events.ts';
 import { openListeners } from './http/listeners.ts';
 import type { Control } from './http/routes.ts';
 import { Loop, type LoopDeps } from './loop.ts';
@@ -60,7 +60,10 @@ export interface OwnFactsSource {
   facts?: () => OwnFacts;
 }
 
-export interface DaemonDeps extends Pick<LoopParts, 'assemble'>, Pick<ConfigurationWatchDeps, 'stored'> {
+export interface DaemonDeps
+  extends Pick<LoopParts, 'assemble'>,
+    Pick<ConfigurationWatchDeps, 'stored'>,
+    Pick<EventsDeps, 'repairs'> {
   readonly clock: Clock;
   readonly log: Log;
   readonly notify: Notify;

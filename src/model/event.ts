@@ -3,7 +3,15 @@
  * no decision rests on it. Pure.
  */
 
-export const eventKinds = ['command', 'primary', 'members', 'restart', 'configuration', 'alert'] as const;
+export const eventKinds = [
+  'command',
+  'primary',
+  'members',
+  'restart',
+  'configuration',
+  'alert',
+  'repair',
+] as const;
 
 export interface ClusterEvent {
   /** The same on every host that records this event. */

@@ -206,6 +206,8 @@ interface StepBase {
   readonly evenFull?: true;
   /** The step changes something of the operator's, so the daemon logs `because` once it is done. */
   readonly logged?: true;
+  /** The step ends a repair, which `agent events` lists with this summary. It quotes no server and no value of a setting. */
+  readonly event?: string;
   /** The step follows up on an active epoch. Its result and time are noted (the follow-up rule in docs/internals/protocol.md). */
   readonly effect?: EffectRef;
 }

@@ -10,7 +10,7 @@ import { postgresqlMemberProfile, postgresqlProfile } from './postgresql/index.t
 import { bookkeeperProfile } from './pulsar/bookkeeper/index.ts';
 import { placesOf as bookiePlaces, unitName as bookieUnit } from './pulsar/bookkeeper/places.ts';
 import { brokerProfile } from './pulsar/broker/index.ts';
-import { unloadingOutdated } from './pulsar/broker/outdated/index.ts';
+import { unloadingOutdated } from './pulsar/broker/outdated.ts';
 import { placesOf as brokerPlaces } from './pulsar/broker/places.ts';
 import { pulsarClientProfile } from './pulsar/client/index.ts';
 import { confOf } from './pulsar/client/observe.ts';

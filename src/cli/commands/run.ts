@@ -1,4 +1,5 @@
 /** `agent run`: the daemon. */
+import { EventEmitter } from 'node:events';
 import { join } from 'node:path';
 import { writableByOthers } from '../../config/permissions.ts';
 import { digestOf, diskSource, readSources } from '../../config/source.ts';
@@ -54,8 +55,10 @@ const act = async (ctx: CommandContext, log: Log): Promise<void> => {
   try {
     const onBug = (err: unknown) => log.error({ err }, 'a stage failed because of a bug in the agent');
     const onLogged = (because: string) => log.warn({}, because);
+    const repairs = new EventEmitter();
+    const onRepaired = (summary: string) => repairs.emit('repair', summary);
     await prepareStored(ctx);
-    const opened = await openAgent({ ...ctx, onBug, onLogged, isDaemon: true });
+    const opened = await openAgent({ ...ctx, onBug, onLogged, onRepaired, isDaemon: true });
     const { adapters, state, agent, own, proofs, journal } = opened;
     const swept = await adapters.files.sweep();
     if (swept.length > 0) log.warn({ swept }, 'removed what interrupted writes left behind');
@@ -86,6 +89,7 @@ const act = async (ctx: CommandContext, log: Log): Promise<void> => {
         guard: guardOf(opened, log, { runtime: ctx.paths.runtime, environment: ctx.env }),
         activity: linuxDiskActivity(),
         journal,
+        repairs,
         measure: (directory) => measure(directory, ctx.signal),
         remove: async (request) => {
           const { removeService } = await import('../wiring/remove.ts');

@@ -1,5 +1,6 @@
 /** Collects this host's events, saves them and exchanges them with the peers. It runs beside the cycles, and none waits for it. */
 import { randomUUID } from 'node:crypto';
+import type { EventEmitter } from 'node:events';
 import { rm } from 'node:fs/promises';
 import type { Clock } from '../../host/clock/port.ts';
 import { eventPlaces, readEvents, readSpool } from '../../host/events/spool.ts';
@@ -29,6 +30,8 @@ export interface EventsDeps {
   readonly service: { readonly units: Pick<Units, 'states'> };
   readonly peers: (config: AgentConfig) => Peers;
   readonly alerts: () => readonly Alert[] | undefined;
+  /** Emits `repair` with the summary of each one that a cycle has made. */
+  readonly repairs?: EventEmitter;
 }
 
 /** With an `id`, it is one event however many hosts record it. */
@@ -60,6 +63,7 @@ export class Events {
     this.#limits = { signal, deadlineMs: askMs };
     this.#places = eventPlaces(deps.paths);
     this.record({ kind: 'restart', summary: `the agent started (${deps.version})` });
+    deps.repairs?.on('repair', (summary: string) => this.record({ kind: 'repair', summary }));
   }
 
   /** Records that something has just happened on this host. */

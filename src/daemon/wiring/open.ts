@@ -44,6 +44,7 @@ export interface OpenOptions {
   /** For callers that apply plans: called with a bug that ended a stage. */
   readonly onBug?: EngineOptions['onBug'];
   readonly onLogged?: EngineOptions['onLogged'];
+  readonly onRepaired?: EngineOptions['onRepaired'];
   /** A daemon watches continuously, so the timeouts of starting services count from now. */
   readonly isDaemon?: true;
   /** The caller renews a lease, as a daemon does. */
@@ -66,12 +67,22 @@ const owned = (engine: Engine, state: StateHolder, owner: OwnerRecord): Engine =
 
 /** Returns the function that builds the cycle of a configuration, at the start and at each reload. */
 const assembler = (
-  { paths, env, onBug, onLogged, isDaemon, renews = isDaemon, startupMs }: OpenOptions,
+  { paths, env, onBug, onLogged, onRepaired, isDaemon, renews = isDaemon, startupMs }: OpenOptions,
   { adapters, state, own, proofs, poolers }: Omit<Opened, 'agent' | 'journal' | 'sources'>,
 ): AgentDeps<Loaded, Assembly>['assemble'] => {
   const watchedSince = isDaemon === true ? adapters.clock.now().mono : undefined;
   const online = paths.root === '/';
-  const common = { adapters, state, env, onBug, onLogged, online, watchedSince, isLimited: needsNoCluster };
+  const common = {
+    adapters,
+    state,
+    env,
+    onBug,
+    onLogged,
+    onRepaired,
+    online,
+    watchedSince,
+    isLimited: needsNoCluster,
+  };
   const recordCopy = { path: `${paths.state}/record.json`, writes: isDaemon === true };
   const copies = { recordCopy, secretCopy: renews && { ...recordCopy, path: `${paths.state}/secret.json` } };
   const rewind = rewoundNote().whole(state.now());

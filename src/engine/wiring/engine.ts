@@ -46,6 +46,7 @@ export interface EngineOptions {
   readonly onBug?: ApplyDeps['onBug'];
   /** Called with the reason of each `logged` step that is done. */
   readonly onLogged?: ((because: string) => void) | undefined;
+  readonly onRepaired?: ((summary: string) => void) | undefined;
   /** When the daemon started, ms since boot; absent without a daemon. */
   readonly watchedSince?: number | undefined;
 }
@@ -150,6 +151,7 @@ export const createEngine = (options: EngineOptions): Engine => {
       const onStep = (event: StepEvent): void => {
         if (event.phase === 'begun') doing?.(`${event.stage}: ${describeStep(event.step)}`);
         if (event.phase === 'done' && event.step.logged) options.onLogged?.(event.step.because);
+        if (event.phase === 'done' && event.step.event) options.onRepaired?.(event.step.event);
       };
       const { onBug } = options;
       const deps = { state, clock, signal: ctx.signal, random: Math.random, limit, onStep, onEnded, onBug };

@@ -71,13 +71,16 @@ it('restarts the bookie once, and rewrites its entries from its journal', async 
   await client('produce', '--disable-batching', '-n', '50', '-m', 'a'.repeat(1_000));
   await untilLogged(bookie, 'No space left on device');
   await host.run(['rm', `${ledgers}/filler`]);
-  await untilAnswered(host, ['check', 'bookkeeper'], 1, 'had no byte left');
+  expect(await untilAnswered(host, ['check', 'bookkeeper'], 1, 'had no byte left')).not.toContain(
+    'agent drain',
+  );
   await host.run(['systemctl', 'start', '--no-block', 'hostkeel']);
   await untilLogged('hostkeel-bookkeeper-verifying', 'Started');
   await untilWell([host], ['broker/'], limitMs);
   expect(await startsOf(host, bookie)).toBe(2);
   const { rewritten } = JSON.parse(await host.run(['cat', `${ledgers}/current/hostkeel-verification.json`]));
   expect(rewritten).toBeGreaterThan(0);
+  await untilAnswered(host, ['events', '--kind', 'repair'], 0, `${rewritten} entries rewritten`);
   const read = await client('consume', '-s', 'all', '-p', 'Earliest', '-n', '50');
   expect(read.match(/content:a{1000}/g)).toHaveLength(50);
 }, 900_000);

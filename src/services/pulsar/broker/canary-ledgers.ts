@@ -48,7 +48,7 @@ const indexesOf = (topics: readonly string[]): readonly Index[] => [
 ];
 
 /** BookKeeper's hierarchical layout has more levels for numbers beyond a Java int. */
-export const ledgerPathOf = (ledger: bigint): string =>
+const ledgerPathOf = (ledger: bigint): string =>
   ledger < 2n ** 31n - 1n
     ? String(ledger)
         .padStart(10, '0')

@@ -31,7 +31,7 @@ const suspectsOf = (topic: string, stats: Fields): readonly Suspect[] => {
 };
 
 /** In the answer of broker-stats/topics, which is by namespace, bundle and kind. Its rates are of the last minute. */
-export const topicsIn = (stats: Fields): readonly (readonly [string, Fields])[] =>
+const topicsIn = (stats: Fields): readonly (readonly [string, Fields])[] =>
   Object.values(stats)
     .flatMap((bundles) => Object.values(fieldsOf(bundles)))
     .flatMap((kinds) => Object.entries(fieldsOf(fieldsOf(kinds)['persistent'])))

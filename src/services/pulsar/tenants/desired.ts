@@ -29,6 +29,7 @@ const wantsOf = (service: string, admin: NonNullable<Observed['admin']>, { subje
         // Another host was first.
         accept: method === 'PUT' ? [{ status: 409, bodyIncludes: '' }] : [],
         logged: true,
+        ...(method !== 'PUT' && { event: `${path} differed from the configuration, and was set` }),
         because,
       },
     }),

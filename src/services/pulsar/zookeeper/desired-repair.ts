@@ -108,6 +108,7 @@ export const repairWants = (
         user: places.user,
         timeoutMs: 60_000,
         logged: true,
+        event: `ZooKeeper's damaged files were moved to ${kept} in its directories; delete them when they are of no more use`,
         because,
       },
     },

@@ -12,7 +12,7 @@ import { bookieReport } from '../../reports.ts';
 import { isDrained } from '../desired-drain.ts';
 import { toolCommand } from '../desired-files.ts';
 import { holderOf, lostBecause, nameOfBookie } from '../holders.ts';
-import { fullFrom, isExhausted, type Observed, usedShare } from '../observed.ts';
+import { bookieOn, fullFrom, isExhausted, type Observed, usedShare } from '../observed.ts';
 import type { BookkeeperOptions } from '../options.ts';
 import { placesOf, verifyingUnit } from '../places.ts';
 import { isRegistered, type Registry, registryOf } from '../registry.ts';
@@ -149,7 +149,10 @@ const mendingWants = (
   const progress = describeProgress(damage, lastKnown(unit)?.value);
   if (verification?.done === true) {
     const step = note(stage, doubtNote(service).write({ ...doubt, ended: true }), progress);
-    return [verifierStopped, { kind: 'do', step }];
+    return [
+      verifierStopped,
+      { kind: 'do', step: { ...step, event: `${doubt.bookie}: ${doubt.because}; ${progress}` } },
+    ];
   }
   const wait = waitFor(
     'barrier',
@@ -190,13 +193,15 @@ export const doubtStages = (input: Input, facts: Facts, observed: Observed): rea
     return [
       sideStage({ service, name, timeoutMs: 86_400_000, because: 'its copies were put in doubt' }, wants),
     ];
-  const { until = 0 } = searchedNote(service).read(facts.state);
-  if (searched === undefined || Math.abs(searched - until) < searchedEveryMs) return [];
+  const { until = 0, ...noted } = searchedNote(service).read(facts.state);
+  const bookie = bookieOn(lastKnown(observed.volumes)?.value ?? []);
+  if (searched === undefined || (noted.bookie === bookie && Math.abs(searched - until) < searchedEveryMs))
+    return [];
   return [
     noteStage(
       service,
       'searched',
-      searchedNote(service).write({ until: searched }),
+      searchedNote(service).write({ bookie, until: searched }),
       "the bookie's log shows no new failed write",
     ),
   ];

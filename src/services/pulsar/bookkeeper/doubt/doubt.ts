@@ -19,6 +19,7 @@ export const searchedNote = declareNote(
   '<service>.searched',
   "The search of a bookie's log for a full disk",
   {
+    bookie: field.text('whose log it was; blank disks are another bookie in the same unit'),
     until: field.number('how far it has come, ms since 1970'),
   },
 );

@@ -52,7 +52,8 @@ export const observeDamage = async (
     return noted?.ended === false ? { doubt: noted, marked: [] } : undefined;
   if (volumes.every(({ cookie }) => cookie === undefined)) return undefined;
 
-  const recorded = searchedNote(service).read(state).until;
+  const { bookie = id, until } = searchedNote(service).read(state);
+  const recorded = bookie === id ? until : undefined;
   const watch = watches.get(id) ?? new LogWatch(recorded ?? Math.floor(unit?.startedAt ?? wall));
   watches.set(id, watch);
   const [copies] = await Promise.all([

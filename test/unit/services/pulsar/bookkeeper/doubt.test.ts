@@ -11,6 +11,7 @@ import {
 } from '../../../../../src/services/pulsar/bookkeeper/doubt/desired.ts';
 import {
   doubtPath,
+  searchedNote,
   type Verification,
   verificationPath,
 } from '../../../../../src/services/pulsar/bookkeeper/doubt/doubt.ts';
@@ -125,6 +126,28 @@ describe('a doubt', () => {
     now.isOtherAway = true;
     expect(await settle()).toMatchObject({ unmendable: [] });
   });
+});
+
+it.each([
+  ['doubts a bookie', 7, true],
+  ['does not doubt blank disks', 8, false],
+])('%s for a failed write of an earlier process', async (_, number, isInDoubt) => {
+  const [at, failedAt] = [instant(600_000), instant(60_000).wall];
+  const searched = searchedNote('bookkeeper').write({ bookie: by.idOf(7), until: instant(0).wall });
+  const lastLogged = async (_unit: string, { since }: LogSearch) =>
+    since <= failedAt ? failedAt : undefined;
+  const damage = await observeDamage(
+    'bookkeeper',
+    facts(1, { at, state: withNotes(emptyState, searched) }),
+    {
+      unit: known(by.unit({ startedAt: instant(300_000).wall }), at),
+      volumes: known([by.volume(by.ledgers, number), by.volume(by.journal, number)], at),
+    },
+    { files: { read: async () => undefined }, units: { lastLogged } } as unknown as ServicePorts,
+    within(1_000),
+    async () => undefined,
+  );
+  expect(damage?.doubt !== undefined).toBe(isInDoubt);
 });
 
 it('searches a log that is too long for one search in parts, and skips none', async () => {
