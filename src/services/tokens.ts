@@ -6,11 +6,14 @@ import { docPage } from '../model/remedies.ts';
 import type { Secret } from '../model/secret.ts';
 import { seedsIn, Unusable } from '../tls/sources.ts';
 import { tokenFor } from '../tls/tokens.ts';
+import { some } from './common/declared/verdict.ts';
+import { optionsSchema as brokerSchema } from './pulsar/broker/options.ts';
 import { goalOf, signsTokens } from './pulsar/security/goal.ts';
 import { notedIn } from './pulsar/security/observed.ts';
 import { ownRole, proxyRole, role as roleName, secretKeys } from './pulsar/security/options.ts';
 import { partiesOf } from './pulsar/security/parties.ts';
 import { tokenKeyOf } from './pulsar/security/sources.ts';
+import { namespacesOf } from './pulsar/tenants/options.ts';
 
 export const [tokenKey] = secretKeys.tokens;
 
@@ -34,6 +37,18 @@ export const checkTokenRequest = (config: AgentConfig, role: string): void => {
       'no service of this configuration takes tokens',
       `run it where Pulsar's broker has the option tokens (${docPage('pulsar/security')})`,
     );
+};
+
+/** A warning if tenants are declared, and the configuration gives this role nothing: it may be mistyped. */
+export const unknownRole = ({ services }: AgentConfig, role: string): string | undefined => {
+  const broker = Object.values(services).find(({ profile }) => profile === 'broker');
+  const { tenants, tokens } = brokerSchema.safeParse(broker?.options).data ?? {};
+  const roles = new Set([
+    ...namespacesOf(tenants).flatMap(({ declared }) => Object.keys(declared.grants ?? {})),
+    ...Object.values(tenants ?? {}).flatMap((tenant) => tenant?.admins ?? []),
+  ]);
+  if (roles.size === 0 || roles.has(role) || tokens?.super_users.includes(role)) return undefined;
+  return `the option tenants grants nothing to ${role}, only to ${some([...roles])}`;
 };
 
 export interface TokenRequest {

@@ -5,7 +5,7 @@ import { commandStartupMs } from '../../model/call.ts';
 import { markerOf } from '../../model/key-names.ts';
 import { known } from '../../model/reading.ts';
 import { createSecrets } from '../../providers/secrets/index.ts';
-import { checkTokenRequest, issueToken, tokenKey } from '../../services/tokens.ts';
+import { checkTokenRequest, issueToken, tokenKey, unknownRole } from '../../services/tokens.ts';
 import type { CommandContext } from '../command.ts';
 
 const deadlineMs = 30_000;
@@ -32,6 +32,6 @@ export const makeToken = async (ctx: CommandContext, role: string, lifetimeMs: n
     role,
     token: reveal([token]),
     expires: expires === undefined ? null : new Date(expires * 1_000).toISOString(),
-    warning: warning ?? null,
+    warning: warning ?? unknownRole(config, role) ?? null,
   };
 };

@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { known } from '../../../../src/model/reading.ts';
-import { issueToken } from '../../../../src/services/tokens.ts';
+import { issueToken, unknownRole } from '../../../../src/services/tokens.ts';
 import { idOf, keyIdIn, secretFor } from '../../../../src/tls/keys.ts';
 import { input } from '../../../support/builders/broker.ts';
 import { testHost } from '../../../support/builders/host.ts';
@@ -58,6 +58,14 @@ it.each([
     stdout: '',
     stderr: expect.stringContaining(why),
   });
+});
+
+it('warns of a role that the declared tenants do not name', () => {
+  const shop = { admins: ['ada'], namespaces: { new: { grants: { orders: ['produce'] } } } };
+  const { config } = input({ tokens: { anonymous: 'refused', super_users: ['root'] }, tenants: { shop } });
+  expect(['ada', 'orders', 'root', 'ordres'].flatMap((role) => unknownRole(config, role) ?? [])).toEqual([
+    expect.stringMatching(/nothing to ordres, only to orders. ada/),
+  ]);
 });
 
 it('refuses where no service takes tokens', async () => {
