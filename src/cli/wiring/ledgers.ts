@@ -5,6 +5,7 @@ import type { Exit } from '../../model/errors.ts';
 import { giveUpLedgers, listLedgers, recoverLedgers } from '../../services/ledgers.ts';
 import { type CommandContext, emit, needsYes, optionFlag, optionList } from '../command.ts';
 import { needDaemon, tryDaemon } from '../commands/daemon-client.ts';
+import { askNames } from '../commands/naming.ts';
 
 const forms = { list: listLedgers, recover: recoverLedgers, 'give-up': giveUpLedgers };
 
@@ -13,7 +14,7 @@ const readHost = async (ctx: CommandContext) => {
   const { config, services, collector, ports } = await agent.assembly(ctx.signal);
   const call = { signal: ctx.signal, deadlineMs: 30_000, startupMs: commandStartupMs };
   const base = await collector.base(state.now(), { membersMs: 0, secretsMs: 0, rolesMs: 0 }, false, call);
-  return { config, services, base, ports: ports.service, call };
+  return { config, services, base, ports: ports.service, call, names: await askNames(ctx) };
 };
 
 export const runLedgers = async (

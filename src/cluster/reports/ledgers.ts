@@ -40,7 +40,7 @@ export const ledgersReport = declareReport("A bookie's view of the ledgers", {
 export interface Work {
   readonly ledgers: number;
   readonly bytes: number;
-  /** Some are still open, and count as empty. */
+  /** Some are open and not measured yet, and count as empty. */
   readonly hasOpen?: boolean | undefined;
   /** Undefined until the copying has begun. */
   readonly leftMs?: number | undefined;

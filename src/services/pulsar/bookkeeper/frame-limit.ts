@@ -8,7 +8,7 @@ import { type Canary, runCanary } from '../../common/canary.ts';
 import { type Reached, readMore } from '../zookeeper/reach.ts';
 import { addressIn } from './canary.ts';
 import { infoRequest, toBookie } from './protocol.ts';
-import { registryOf, writablePath } from './registry.ts';
+import { registrationPath, registryOf } from './registry.ts';
 
 /** By bookie: `done` if it accepts them, `refused` if it does not. */
 export type FrameAnswers = { readonly [bookie: string]: Canary['kind'] };
@@ -21,9 +21,10 @@ export const askFrameLimits = async (
   ctx: CallContext,
 ): Promise<FrameAnswers> => {
   if (zookeeper.nodes === undefined) return {};
-  const { writable, readOnly, known } = registryOf(zookeeper.nodes);
+  const registry = registryOf(zookeeper.nodes);
+  const { writable, readOnly, known } = registry;
   const bookies = [...new Set([...writable, ...readOnly, ...(withAbsent ? known : [])])];
-  const pathOf = (id: string): string => writablePath(readOnly.includes(id) ? `readonly/${id}` : id);
+  const pathOf = (id: string): string => registrationPath(id, registry);
   const nodes = await readMore(lines, zookeeper, ctx)({ data: bookies.map(pathOf), binary: true });
   const length = Buffer.alloc(4);
   length.writeUInt32BE(bytes - length.length);

@@ -18,6 +18,9 @@ export const metadataUri = (servers: readonly Server[]): string =>
 
 export const writablePath = (id: string): string => `${available}/${id}`;
 
+export const registrationPath = (id: string, registry: Registry): string =>
+  `${registry.readOnly.includes(id) ? readOnly : available}/${id}`;
+
 /** The auditor's entry for a ledger, and then its four directories from the lowest up. */
 export const underReplicatedPaths = (ledger: bigint): readonly string[] => {
   const parts = [

@@ -1,4 +1,5 @@
 /** Reaches the ledgers' metadata as this host's bookie or broker does, with their TLS and tokens. */
+import { type HostNames, withNames } from '../../../cluster/members/names.ts';
 import type { BaseFacts, ProfileInput, ServicePorts } from '../../../engine/profile/profile.ts';
 import type { CallContext } from '../../../model/call.ts';
 import type { AgentConfig } from '../../../model/config.ts';
@@ -28,10 +29,12 @@ export interface PulsarHost {
   readonly base: BaseFacts;
   readonly ports: ServicePorts;
   readonly call: CallContext;
+  readonly names: HostNames;
 }
 
 export interface Ledgers extends Pick<GiveUpPorts, 'read' | 'change'> {
   readonly view: LedgerView;
+  readonly lines: ServicePorts['lines'];
   /** Ledgers with an entry of which every copy is damaged. */
   readonly unmendable: readonly string[];
   /** The bookies whose agents find their data. */
@@ -115,6 +118,7 @@ export const openLedgers = async (host: PulsarHost): Promise<Ledgers> => {
     );
   return {
     view,
+    lines: server.lines,
     unmendable: [
       ...(bookie?.unmendable ?? []),
       ...base.peers.flatMap(({ status }) => bookieReport.fresh(status, service).unmendable),
@@ -126,7 +130,7 @@ export const openLedgers = async (host: PulsarHost): Promise<Ledgers> => {
         .filter(({ holds }) => holds)
         .map((one) => one.bookie),
     ].flatMap((id) => id ?? []),
-    nameOf: (id) => nameOfBookie(service, base, id),
+    nameOf: (id) => withNames(nameOfBookie(service, base, id), host.names),
     read: znodesAt(server.lines, from, call.signal),
     change: changesAt(server.lines, from, call.signal),
     unload: broker?.unload,

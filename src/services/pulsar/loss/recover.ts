@@ -42,13 +42,14 @@ const causeOf = async ({ ports, signal }: KeptHost, { unitName }: UnitPlaces): P
   `see journalctl -u ${unitName}`;
 
 const progressOf = async (recovery: Recovery, counter: Counter, bookie: string): Promise<string> => {
-  const { read } = recovery.ledgers;
+  const { read, lines } = recovery.ledgers;
   const registry = registryOf(await read(registryPaths()));
   if (!registry.known.includes(bookie)) return `stopping ${bookie}`;
   if (!registry.readOnly.includes(bookie)) return `starting ${bookie}`;
   if ((await unitState(recovery, keptCopyingUnit)).active === 'failed')
     return `the copying failed, and is tried again: ${await causeOf(recovery, keptCopyingUnit)}`;
   await counter.refresh(registry, read);
+  await counter.sizes.measure(registry, read, lines);
   const { groups = [], rate } = counter.count(registry) ?? {};
   return `its copies count again; ${describeWork(
     workOf(

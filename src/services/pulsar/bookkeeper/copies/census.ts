@@ -52,12 +52,10 @@ export const firstTopics = (topics: readonly string[]): readonly string[] => {
     .slice(0, mostTopics);
 };
 
-export const takeCensus = async (
-  all: AsyncIterable<Pick<StoredLedger, 'ledger'>> | Iterable<Pick<StoredLedger, 'ledger'>>,
-): Promise<Census> => {
+export const takeCensus = async (all: AsyncIterable<StoredLedger>): Promise<Census> => {
   const groups = new Map<string, LedgerGroup>();
   let unread = 0;
-  for await (const { ledger } of all) {
+  for await (const { ledger, openBytes } of all) {
     if (ledger === undefined) {
       unread += 1;
       continue;
@@ -68,8 +66,8 @@ export const takeCensus = async (
     groups.set(key, {
       ...placement,
       ledgers: ledgers + 1,
-      bytes: bytes + ledger.bytes,
-      ...((hasOpen || ledger.entries === undefined) && { hasOpen: true }),
+      bytes: bytes + (openBytes ?? ledger.bytes),
+      ...((hasOpen || (ledger.entries ?? openBytes) === undefined) && { hasOpen: true }),
       topics: topic === undefined || topics.includes(topic) ? topics : firstTopics([...topics, topic]),
     });
   }

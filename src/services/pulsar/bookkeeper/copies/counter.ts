@@ -3,6 +3,7 @@ import { runningMs } from '../../../../lib/running.ts';
 import type { Registry } from '../registry.ts';
 import { type Census, takeCensus } from './census.ts';
 import { eachLedger, type ReadZnodes } from './ledgers.ts';
+import { OpenSizes } from './open-sizes.ts';
 import { type Pace, paceAfter, workOf } from './pace.ts';
 
 export interface Count extends Census {
@@ -23,6 +24,7 @@ const keyOf = ({ cluster, known, writable, readOnly }: Registry): string =>
   JSON.stringify([cluster, known, writable, readOnly]);
 
 export class Counter {
+  readonly sizes = new OpenSizes();
   #last: { readonly census: Census; readonly key: string; readonly pace: Pace } | undefined;
   #ended = { at: Number.NEGATIVE_INFINITY, tookMs: 0 };
   #running: Promise<void> | undefined;
@@ -36,7 +38,7 @@ export class Counter {
   refresh(registry: Registry, read: ReadZnodes): Promise<void> {
     if (this.#running === undefined && this.#isDue(registry)) {
       const began = this.#now();
-      this.#running = takeCensus(eachLedger(read))
+      this.#running = takeCensus(this.sizes.addTo(eachLedger(read), registry))
         .then((census) => this.#keep(census, registry))
         .catch(() => undefined)
         .finally(() => {

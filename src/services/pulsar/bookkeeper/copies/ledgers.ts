@@ -44,6 +44,8 @@ export interface StoredLedger {
   readonly version: number;
   /** Undefined if the metadata has another format. */
   readonly ledger: Ledger | undefined;
+  /** The size of an open ledger, if a bookie has told it. */
+  readonly openBytes?: number | undefined;
 }
 
 /** A ledger that is deleted meanwhile is left out. One that is created meanwhile may be. */

@@ -38,7 +38,9 @@ export const observeCopies = async (
   if (nodes === undefined || from === undefined) return {};
   const [registry, counter] = [registryOf(nodes), counters.get(id) ?? new Counter()];
   counters.set(id, counter);
-  const census = counter.refresh(registry, znodesAt(ports.lines, from, new AbortController().signal));
+  const read = znodesAt(ports.lines, from, new AbortController().signal);
+  const census = counter.refresh(registry, read);
+  void census.then(() => counter.sizes.measure(registry, read, ports.lines));
   const deadlineMs = waitMs[forPlan ? 'plan' : 'check'];
   const [kept] = await Promise.all([
     observeKept(settings, base, ports, ctx),
