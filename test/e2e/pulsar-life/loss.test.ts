@@ -1,6 +1,7 @@
 /** Two bookies are lost before their ledgers are copied: first with a kept volume that mends it, and then without. */
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished } from 'vitest';
+import { blankDevice } from '../../../lab/bed/blank-device.ts';
 import type { Host } from '../../../lab/bed/index.ts';
 import { must } from '../../../lab/bed/run.ts';
 import { overviewOf } from '../../../lab/cluster/look.ts';
@@ -60,6 +61,23 @@ const loseDisks = (number: number, kept: string): Promise<string> =>
     { timeoutMs: 180_000 },
   );
 
+/** Gives the first host a block device with a copy of its directory, under the name of an EBS volume. */
+const attachVolume = async (id: string, directory: string): Promise<string> => {
+  const { device, release } = await blankDevice(pulsar.cluster.bed.directory, 1_024);
+  onTestFinished(release);
+  await must(['mkfs.ext4', '-q', '-d', join(host(1).root, directory), device]);
+  const root = `/proc/${host(1).leaderPid()}/root`;
+  await must(['cp', '-a', device, `${root}${device}`]);
+  await host(1).run(['mkdir', '-p', '/dev/disk/by-id']);
+  await host(1).run([
+    'ln',
+    '-s',
+    device,
+    `/dev/disk/by-id/nvme-Amazon_Elastic_Block_Store_${id.replace('-', '')}`,
+  ]);
+  return device;
+};
+
 beforeAll(async () => {
   const broker = { managedLedgerMaxEntriesPerLedger: 20, managedLedgerMinLedgerRolloverTimeMinutes: 0 };
   pulsar = await layPulsarBed({ name: 'pulsar-loss', secure: false, brokers: 2, settings: { broker } });
@@ -106,7 +124,13 @@ step('ledgers without a copy are reported as lost, with their topics', async () 
 step('a kept volume brings every acknowledged message back', async () => {
   expect(await operate(host(1), 'ledgers recover /srv/kept/ledgers --yes', 4)).toContain('/journal');
   expect(await operate(host(1), 'ledgers recover /srv/kept', 2)).toContain('cannot be read now');
-  expect(await operate(host(1), 'ledgers recover /srv/kept --yes')).toContain('0 unreachable, 0 lost');
+  expect(await operate(host(1), 'ledgers recover vol-0a1 --yes', 64)).toContain('not attached');
+  await attachVolume('vol-0a1', '/srv/kept/ledgers');
+  const journal = await attachVolume('vol-0a2', '/srv/kept/journal');
+  expect(await operate(host(1), `ledgers recover vol-0a1 ${journal} --yes`)).toContain(
+    '0 unreachable, 0 lost',
+  );
+  expect(await host(1).run(['findmnt', '-rn'])).not.toContain('hostkeel-kept');
   await untilHealthy(host(1), {});
   await untilFlowing(traffic, {});
   expect(shortfallsIn(await traffic.finish())).toEqual([]);
@@ -114,6 +138,19 @@ step('a kept volume brings every acknowledged message back', async () => {
   expect(await client('consume', `${namespace}/idle`, '-s', 'late', '-p', 'Earliest')).toContain(
     'content:only',
   );
+});
+
+step('a stopped bookie that has its data cannot be called gone', async () => {
+  const id = /^bookieId=(.*)$/m.exec(await host(1).readFile('/opt/pulsar/conf/bookkeeper.conf'))?.[1];
+  expect(await operate(host(1), `ledgers --gone ${id}`, 4)).toContain('not a stopped bookie');
+  await operate(host(1), 'pause --reason test');
+  await host(1).run(['systemctl', 'stop', 'hostkeel-bookkeeper'], { timeoutMs: 180_000 });
+  for (const number of [1, 2])
+    await expect
+      .poll(() => operate(host(number), `ledgers give-up --gone ${id}`, 4), patiently)
+      .toContain(`orders-1 (${id}) still has its data`);
+  await operate(host(1), 'resume');
+  await untilHealthy(host(1), {});
 });
 
 step('readers go on after ledgers that are given up', async () => {

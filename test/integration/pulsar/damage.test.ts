@@ -236,10 +236,7 @@ it('restores the copies of a bookie that does not come back from its restart', a
   const id = String(reportOf(host).bookie);
   const ledgersOf = async (topic: string): Promise<string> =>
     JSON.stringify(
-      JSON.parse(await admin(broker, 'GET', `persistent/${topic}/internalStats?metadata=true`)).ledgers.slice(
-        0,
-        -1,
-      ),
+      JSON.parse(await admin(broker, 'GET', `persistent/${topic}/internalStats?metadata=true`)).ledgers,
     );
   const isNeeded = async (): Promise<boolean> => {
     // A broker keeps the metadata that a ledger had when it was opened.
