@@ -10,7 +10,8 @@ import { clientPort } from '../../support/zookeeper/lab.ts';
 
 const limitMs = 400_000;
 const patiently = { timeout: 60_000, interval: 500 };
-const [idle, backlog] = ['public/default/idle', 'public/default/backlog'];
+const topics = ['public/default/idle', 'public/default/backlog', 'public/default/compacted'] as const;
+const [, backlog, compacted] = topics;
 const [messages, messageBytes] = [32, 256 * 1024];
 
 const groups: Lab[] = [];
@@ -37,7 +38,7 @@ const growTo = async (size: number): Promise<void> => {
 
 const read = async (topic: string, subscription: string, count: number): Promise<void> => {
   await admin(broker, 'GET', `persistent/${topic}/stats`);
-  const consumer = await subscribe(place(), `persistent://${topic}`, subscription);
+  const consumer = await subscribe(place(), `persistent://${topic}`, subscription, topic === compacted);
   consumer.permit(count);
   await vi.waitFor(() => expect(consumer.received(), topic).toBe(count), patiently).finally(consumer.close);
 };
@@ -71,10 +72,15 @@ beforeAll(async () => {
   await ensemble.until('ZooKeeper runs', () => ensemble.host(1).process?.running === true, limitMs);
   await growTo(2);
   await brokers.until('the broker serves', () => 'broker.served' in broker.state.notes, limitMs);
-  for (const topic of [idle, backlog]) {
+  for (const topic of topics) {
     await admin(broker, 'PUT', `persistent/${topic}/subscription/kept`);
-    await produce(place(), `persistent://${topic}`, messages, messageBytes);
+    await produce(place(), `persistent://${topic}`, messages, topic === compacted ? 0 : messageBytes);
   }
+  await admin(broker, 'PUT', `persistent/${compacted}/compaction`);
+  await vi.waitFor(
+    async () => expect(await admin(broker, 'GET', `persistent/${compacted}/compaction`)).toContain('SUCCESS'),
+    patiently,
+  );
   await growTo(4);
   for (const { config } of bookies.hosts.slice(0, 2))
     await fetch(
@@ -85,9 +91,11 @@ beforeAll(async () => {
       },
     );
   await untilWritable('2 of 4');
-  // This topic goes on in a ledger on the new bookies, while a slow reader keeps the closed one open.
-  await admin(broker, 'PUT', `persistent/${backlog}/unload`);
-  await read(backlog, 'slow', 1);
+  // These topics go on in ledgers on the new bookies, while slow readers keep the closed ones open.
+  for (const topic of [backlog, compacted]) {
+    await admin(broker, 'PUT', `persistent/${topic}/unload`);
+    await read(topic, 'slow', 1);
+  }
   await broker.pass();
 }, 1_200_000);
 
@@ -97,7 +105,7 @@ it('counts an open ledger with its size in what is left to copy', async () => {
   expect(await drain(bookies.host(1))).toMatch(/ledgers \(16 MiB\) left to copy/);
 }, 900_000);
 
-it("serves an idle topic and a backlog from their ledgers' new bookies", async () => {
+it("serves an idle topic, a backlog and a compacted topic from their ledgers' new bookies", async () => {
   await drain(bookies.host(2));
   const unloadings = () => broker.steps.filter((id) => id.includes('/outdated-topics/'));
   await vi.waitFor(async () => {
@@ -106,6 +114,6 @@ it("serves an idle topic and a backlog from their ledgers' new bookies", async (
     expect(before).not.toEqual([]);
     expect(unloadings()).toEqual(before);
   }, patiently);
-  for (const topic of [idle, backlog]) await read(topic, 'late', messages);
+  for (const topic of topics) await read(topic, 'late', messages);
   expect(broker.service('broker').starts).toBe(1);
 }, 900_000);

@@ -67,7 +67,7 @@ export const produce = async (place: Place, topic: string, count: number, bytes 
   ];
   await ask(types.producerSuccess, types.producer, ids);
   for (let number = 0; number < count; number += 1) {
-    const metadata = packetOf(encodeMessage([1, 'test'], [2, number], [3, Date.now()]));
+    const metadata = packetOf(encodeMessage([1, 'test'], [2, number], [3, Date.now()], [6, `key ${number}`]));
     const send: readonly Field[] = [
       [1, 0],
       [2, number],
@@ -84,7 +84,12 @@ export interface Consumer {
 }
 
 /** Exclusive, and from the first message on. It acknowledges nothing, and has no permits yet. */
-export const subscribe = async (place: Place, topic: string, subscription: string): Promise<Consumer> => {
+export const subscribe = async (
+  place: Place,
+  topic: string,
+  subscription: string,
+  isCompacted = false,
+): Promise<Consumer> => {
   const { say, ask, events, close } = await open(place);
   let received = 0;
   events.on(String(types.message), () => {
@@ -96,6 +101,7 @@ export const subscribe = async (place: Place, topic: string, subscription: strin
     [3, 0],
     [4, 0],
     [5, 1],
+    [11, Number(isCompacted)],
     [13, 1],
   ]);
   const permit = (messages: number): void =>

@@ -61,6 +61,11 @@ export const parseLedger = (metadata: string): Ledger | undefined => {
   }
 };
 
+/** All that the metadata names, those of the last segment first. */
+export const bookiesOf = ({ segments }: Pick<Ledger, 'segments'>): readonly string[] => [
+  ...new Set(segments.toReversed().flatMap(({ members }) => members)),
+];
+
 export interface WriteSet {
   /** The first entry of the segment that went to these bookies. */
   readonly entry: bigint;

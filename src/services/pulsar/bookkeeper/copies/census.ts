@@ -1,5 +1,5 @@
 /** Sums up all ledgers by the bookies that they were written to, so that a cycle can count copies without reading them again. */
-import { type Ledger, writeSetsOf } from '../ledger.ts';
+import { bookiesOf, type Ledger, writeSetsOf } from '../ledger.ts';
 import type { StoredLedger } from './ledgers.ts';
 import { ownerOf } from './owner.ts';
 
@@ -37,7 +37,7 @@ export const placementOf = ({ segments, writeQuorum, ackQuorum }: Ledger): Place
   );
   return {
     sets: [...new Set(sets)].toSorted().map((set) => set.split(' ')),
-    named: [...new Set(segments.flatMap(({ members }) => members))].toSorted(),
+    named: bookiesOf({ segments }).toSorted(),
     ensemble: segments[0]?.members.length ?? 0,
     slack: writeQuorum - ackQuorum,
   };

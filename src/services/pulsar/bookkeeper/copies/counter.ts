@@ -4,7 +4,7 @@ import type { Registry } from '../registry.ts';
 import { type Census, takeCensus } from './census.ts';
 import { eachLedger, type ReadZnodes } from './ledgers.ts';
 import { OpenSizes } from './open-sizes.ts';
-import { type Pace, paceAfter, workOf } from './pace.ts';
+import { Pace } from './pace.ts';
 
 export interface Count extends Census {
   /** No bookie has come, gone or become read-only since the census began. So it has every ledger of those that take no writes. */
@@ -37,9 +37,13 @@ export class Counter {
   /** Starts a census if one is due. Resolves when none runs; a failure keeps the last one. */
   refresh(registry: Registry, read: ReadZnodes): Promise<void> {
     if (this.#running === undefined && this.#isDue(registry)) {
-      const began = this.#now();
-      this.#running = takeCensus(this.sizes.addTo(eachLedger(read), registry))
-        .then((census) => this.#keep(census, registry))
+      const [began, key] = [this.#now(), keyOf(registry)];
+      const pace = this.#last?.key === key ? this.#last.pace : new Pace();
+      const ledgers = this.sizes.addTo(eachLedger(read), registry);
+      this.#running = takeCensus(pace.follow(ledgers, registry.writable, began))
+        .then((census) => {
+          this.#last = { census, key, pace };
+        })
         .catch(() => undefined)
         .finally(() => {
           this.#ended = { at: this.#now(), tookMs: this.#now() - began };
@@ -57,14 +61,7 @@ export class Counter {
   #isDue(registry: Registry): boolean {
     const last = this.#last;
     const { ms, times } =
-      rests[last?.key !== keyOf(registry) ? 'changed' : last.pace.cost > 0 ? 'copying' : 'quiet'];
+      rests[last?.key !== keyOf(registry) ? 'changed' : last.pace.left.size > 0 ? 'copying' : 'quiet'];
     return this.#now() - this.#ended.at >= Math.max(ms, times * this.#ended.tookMs);
-  }
-
-  #keep(census: Census, registry: Registry): void {
-    const key = keyOf(registry);
-    const left = census.groups.filter(({ named }) => named.some((id) => !registry.writable.includes(id)));
-    const before = this.#last?.key === key ? this.#last.pace : undefined;
-    this.#last = { census, key, pace: paceAfter(before, this.#now(), workOf(left)) };
   }
 }

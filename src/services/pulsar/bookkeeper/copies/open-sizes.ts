@@ -2,6 +2,7 @@
 import type { Lines } from '../../../../host/tcp/port.ts';
 import type { Server } from '../../zookeeper/servers.ts';
 import { addressIn } from '../canary.ts';
+import { bookiesOf } from '../ledger.ts';
 import { readRequest, responseIn, statuses, toBookie } from '../protocol.ts';
 import { type Registry, registrationPath } from '../registry.ts';
 import type { ReadZnodes, StoredLedger } from './ledgers.ts';
@@ -39,9 +40,8 @@ export class OpenSizes {
     const open = new Map<bigint, readonly string[]>();
     for await (const stored of all) {
       const { id, ledger } = stored;
-      const bookies =
-        (ledger?.entries === undefined && ledger?.segments.flatMap(({ members }) => members)) || [];
-      if (bookies.some((one) => !writable.includes(one))) open.set(id, [...new Set(bookies.toReversed())]);
+      const bookies = ledger !== undefined && ledger.entries === undefined ? bookiesOf(ledger) : [];
+      if (bookies.some((one) => !writable.includes(one))) open.set(id, bookies);
       yield open.has(id) ? { ...stored, openBytes: this.#bytes.get(id) } : stored;
     }
     this.#bytes = new Map([...this.#bytes].filter(([id]) => open.has(id)));

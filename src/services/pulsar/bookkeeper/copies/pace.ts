@@ -1,10 +1,12 @@
-/** How much is left to copy, and how long that will take. Pure. */
+/** How much is left to copy, and how long that will take. */
 import type { Work } from '../../../../cluster/reports/ledgers.ts';
+import { bookiesOf } from '../ledger.ts';
+import type { StoredLedger } from './ledgers.ts';
 
 /** Opening a ledger and updating its metadata take about as long as copying this many bytes. */
 const bytesPerLedger = 256 * 1024;
 
-export const costOf = ({ ledgers, bytes }: Work): number => bytes + ledgers * bytesPerLedger;
+const costOf = ({ ledgers, bytes }: Work): number => bytes + ledgers * bytesPerLedger;
 
 /** `rate`: the cost that is worked off in a ms. */
 export const workOf = (groups: readonly Work[], rate?: number): Work => {
@@ -16,19 +18,40 @@ export const workOf = (groups: readonly Work[], rate?: number): Work => {
   return { ...work, leftMs: rate === undefined ? undefined : Math.ceil(costOf(work) / rate / 1000) * 1000 };
 };
 
-/** The last count before the copying began, and the rate since then. */
-export interface Pace {
-  readonly mono: number;
-  readonly cost: number;
-  readonly ledgers: number;
-  readonly rate?: number;
-}
+/** Small ledgers are done first, and say little. So an estimate needs this share of the work, or this much time. */
+const enough = { share: 0.1, ms: 60_000 };
 
-export const paceAfter = (before: Pace | undefined, mono: number, work: Work): Pace => {
-  const [cost, { ledgers }] = [costOf(work), work];
-  if (before === undefined || ledgers >= before.ledgers || cost === 0 || mono <= before.mono)
-    return { mono, cost, ledgers };
-  // The cost grows when open ledgers are closed, and their size becomes known.
-  const done = Math.max(before.cost - cost, ((before.ledgers - ledgers) * cost) / ledgers);
-  return { ...before, rate: done / (mono - before.mono) };
-};
+/** Follows the copying from one census to the next. A ledger that is deleted meanwhile is no progress. */
+export class Pace {
+  /** The cost that is worked off in a ms. */
+  rate: number | undefined;
+  /** The ledgers on a bookie that takes no writes. */
+  left: ReadonlySet<bigint> = new Set();
+  /** The time of the last census before the copying began. */
+  #since = 0;
+  #done = 0;
+
+  async *follow(
+    all: AsyncIterable<StoredLedger>,
+    writable: readonly string[],
+    now: number,
+  ): AsyncGenerator<StoredLedger> {
+    const left = new Set<bigint>();
+    const costs = { left: 0, done: this.#done };
+    for await (const stored of all) {
+      const { id, ledger, openBytes } = stored;
+      const cost = costOf({ ledgers: 1, bytes: openBytes ?? ledger?.bytes ?? 0 });
+      if (ledger !== undefined && bookiesOf(ledger).some((one) => !writable.includes(one))) {
+        left.add(id);
+        costs.left += cost;
+      } else if (this.left.has(id)) costs.done += cost;
+      yield stored;
+    }
+    this.left = left;
+    this.#done = left.size === 0 ? 0 : costs.done;
+    if (this.#done === 0) this.#since = now;
+    const ms = now - this.#since;
+    const isEnough = ms >= enough.ms || costs.done >= enough.share * (costs.done + costs.left);
+    this.rate = ms > 0 && isEnough ? costs.done / ms : undefined;
+  }
+}

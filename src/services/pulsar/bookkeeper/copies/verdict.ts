@@ -43,8 +43,8 @@ const unreadable = ({ lost, unreachable, topics }: Copies, named: Named): CheckV
   };
 };
 
-const nextStep = ({ leftMs }: Copies, named: Named): string => {
-  if (leftMs !== undefined) return 'the copies are being made';
+const nextStep = ({ leftMs }: Copies, named: Named, isListed: boolean): string => {
+  if (leftMs !== undefined || isListed) return 'the copies are being made';
   if (named('gone') !== '')
     return 'they are copied once a new host is in service, or after lostBookieRecoveryDelay';
   return named('down') === ''
@@ -76,7 +76,7 @@ const verdictOf = (
         'copies are missing',
         `without ${named('gone', 'down', 'doubted') || 'a decommissioned bookie'}, ${work}`,
       ),
-      remedy: `agent status --watch # take no other host away; ${nextStep(copies, named)}`,
+      remedy: `agent status --watch # take no other host away; ${nextStep(copies, named, registry.underReplicated)}`,
     };
   }
   if (registry.underReplicated)

@@ -64,16 +64,13 @@ export const ledgerViewOf = (
   // An older census may name a bookie that has since been emptied and decommissioned.
   const isUsable =
     count?.isCurrent || count?.groups.every(({ named }) => named.every((id) => standings.has(id)));
-  // Ledgers also go when their topics are trimmed.
-  const mayCopy =
-    registry.underReplicated || registry.readOnly.length > 0 || [...standings.values()].includes('gone');
   return {
     registry,
     standingOf: (id) => standings.get(id) ?? 'gone',
     doubted: registry.known.filter((id) => standings.get(id) === 'doubted'),
     groups: isUsable ? count?.groups : undefined,
     isComplete: count?.isCurrent === true && count.unread === 0,
-    rate: mayCopy ? count?.rate : undefined,
+    rate: count?.rate,
   };
 };
 

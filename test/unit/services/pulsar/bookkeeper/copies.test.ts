@@ -102,19 +102,21 @@ describe('the count', () => {
   it('says how much is left, and how long it takes once the copying has begun', async () => {
     let now = 0;
     const counter = new Counter(() => now);
-    const left = async (short: number) => {
+    const left = async (short: number, length = 600) => {
       now += 10_000;
       return (
         await seen(
-          Array.from({ length: 600 }, (_, n) => on(1, n < short ? 3 : 4)),
+          Array.from({ length }, (_, n) => on(1, n < short ? 3 : 4)),
           {},
           counter,
         )
       ).verdict.because;
     };
-    await left(600);
+    await left(700, 700);
+    // The topics were trimmed.
     expect(await left(600)).toMatch(/600 ledgers \(600 MiB\) left to copy$/);
-    expect(await left(400)).toMatch(/400 ledgers \(400 MiB\) left to copy, about 20 ?s$/);
+    expect(await left(599)).toMatch(/left to copy$/);
+    expect(await left(400)).toMatch(/400 ledgers \(400 MiB\) left to copy, about 40 ?s$/);
   });
 
   it('names lost ledgers by their topics, and tells them from unreachable ones', async () => {
