@@ -160,13 +160,14 @@ const take = (view: TicketView, record: RoleRecord, memory: TicketMemory): Ticke
 };
 
 /** Describes which host has the ticket, which lasts until that host is healthy again. Undefined if no host has one. */
-export const describeTicketHolder = ({
-  roles,
-  peers,
-}: Pick<TicketView, 'roles' | 'peers'>): string | undefined => {
+export const describeTicketHolder = (
+  { roles, peers }: Pick<TicketView, 'roles' | 'peers'>,
+  self?: string,
+): string | undefined => {
   const open = lastKnown(roles)?.value.tickets?.findLast((t) => t.ended === undefined);
   if (open === undefined) return undefined;
   const { instance, unit } = open;
+  if (instance === self) return `this host has it for ${unit}`;
   const governor = peers.find((p) => p.instance === instance)?.status?.governor;
   const health = governor === undefined ? 'its agent does not answer' : 'it is not healthy yet';
   return `${instance} has it for ${unit}${governor?.well === true ? '' : `, and ${health}`}`;

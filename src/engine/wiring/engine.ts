@@ -141,7 +141,7 @@ export const createEngine = (options: EngineOptions): Engine => {
       planned = facts;
       const { state: before, at } = facts;
       const { watchedSince } = options;
-      const turn = describeTicketHolder(facts);
+      const turn = describeTicketHolder(facts, lastKnown(facts.identity)?.value.instance);
       const plan = makePlan({ desired, current, state: before, at, grants, turn, watchedSince });
       return heldByPause(plan, before.pause, at);
     },

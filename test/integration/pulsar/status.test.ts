@@ -187,6 +187,9 @@ describe('status', { timeout: 600_000 }, () => {
       first.mayRestart = true;
       await lab.until('the bookie has restarted', () => bookie.starts > before);
       first.mayRestart = false;
+      const copies = async () => (await lab.verdicts(1, 'bookkeeper'))['copies'];
+      const found = hasAuditor ? 'none' : 'no auditor';
+      await lab.until('autorecovery is on again', async () => (await copies())?.found === found, 200_000);
     };
     await restart(false);
     await row('no bookie runs autorecovery', 'no auditor', 'degraded');

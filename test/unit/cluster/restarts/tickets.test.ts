@@ -239,11 +239,12 @@ describe('tickets in the store', () => {
 
 it('reports which host has the ticket, and whether that host is healthy again', () => {
   const told = (peers: TicketView['peers'], tickets = [ticket(1, 3, 'done'), ticket(2, 2)]) =>
-    describeTicketHolder({ roles: read(tickets), peers });
+    describeTicketHolder({ roles: read(tickets), peers }, 'i-1');
   const ailing = answer(2, three, { governor: { ...well, well: false } });
   expect(told([ailing])).toBe('i-2 has it for db.service, and it is not healthy yet');
   expect(told([silent(2)])).toBe('i-2 has it for db.service, and its agent does not answer');
   expect(told(hears(2))).toBe('i-2 has it for db.service');
+  expect(told(hears(2), [ticket(1, 1)])).toBe('this host has it for db.service');
   expect(told(hears(2), [ticket(1, 3, 'done')])).toBeUndefined();
 });
 

@@ -6,6 +6,7 @@ import { counted } from '../../../../lib/style.ts';
 import { type CheckVerdict, defineCheck } from '../../../common/check-verdict.ts';
 import { nameOfBookie } from '../holders.ts';
 import type { Observed } from '../observed.ts';
+import { restartHoldIn } from '../restart-hold.ts';
 import { mostTopics } from './census.ts';
 import type { Standing } from './standing.ts';
 import { copiesOf, type LedgerView, ledgerViewOf, type Subject } from './view.ts';
@@ -56,12 +57,12 @@ const verdictOf = (
   { registry }: LedgerView,
   copies: Copies | undefined,
   named: Named,
-  pause: string | undefined,
+  offBecause: string | undefined,
 ): CheckVerdict => {
   if (copies !== undefined && copies.lost + copies.unreachable > 0) return unreadable(copies, named);
   const found = registry.underReplicated || copies?.short ? 'some do' : 'none';
   if (!registry.recovers)
-    return say('degraded', `${found}, and autorecovery is off`, pause ?? 'autorecovery was turned off');
+    return say('degraded', `${found}, and autorecovery is off`, offBecause ?? 'autorecovery was turned off');
   if (!registry.hasAuditor)
     return say(
       'degraded',
@@ -106,8 +107,12 @@ export const evaluateCopies = (subject: Subject, base: BaseFacts, observed: Obse
       .map((id) => nameOfBookie(service, base, id))
       .join(', ');
   const pause = clusterPause(base.roles, base.at);
+  const hold = restartHoldIn(observed.zookeeper.nodes);
+  const restart =
+    hold && `the agents turn it on when ${nameOfBookie(service, base, hold.bookie)} has restarted`;
   return {
-    ...verdictOf(view, copies, named, pause && describeClusterPause(pause)),
+    ...(hold && !pause && { remedy: 'agent status --watch' }),
+    ...verdictOf(view, copies, named, pause ? describeClusterPause(pause) : restart),
     ...(copies && { measure: { ...lostMeasure, value: copies.lost } }),
   };
 };

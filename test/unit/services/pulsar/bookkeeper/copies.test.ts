@@ -119,6 +119,15 @@ describe('the count', () => {
     expect(await left(400)).toMatch(/400 ledgers \(400 MiB\) left to copy, about 40 ?s$/);
   });
 
+  it('says that autorecovery is off only for a restart', () => {
+    const hold = JSON.stringify({ bookie: by.idOf(2), invocation: '', until: 0 });
+    const zookeeper = by.reached(treeOf([]).put('/ledgers/underreplication/disable', hold));
+    expect(evaluateCopies(by.input(), facts(), by.observed({ zookeeper }))).toMatchObject({
+      because: expect.stringMatching(`${by.idOf(2)}.* has restarted`),
+      remedy: 'agent status --watch',
+    });
+  });
+
   it('names lost ledgers by their topics, and tells them from unreachable ones', async () => {
     expect((await seen([on(3, 9), on(1, 3)], { listed: true })).verdict).toMatchObject({
       outcome: 'fail',
