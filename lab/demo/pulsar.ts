@@ -3,7 +3,6 @@ import { namespace, type PulsarBed, role, serviceUrlOf } from '../pulsar/bed.ts'
 import {
   busiestBroker,
   countText,
-  quickSeconds,
   shortfallsIn,
   startTraffic,
   type Traffic,
@@ -73,7 +72,7 @@ export const showPulsar = async (tour: Tour, pulsar: PulsarBed): Promise<void> =
     },
   );
   heading(tour, `Pulsar's Java client produces and consumes on ${topicCount} topics of ${namespace}`);
-  tour.say(`  it logs in by agent token ${role}, and has a keep-alive interval of ${quickSeconds} s`);
+  tour.say(`  it logs in by agent token ${role}, and has the timeouts of docs/pulsar/settings.md`);
   const traffic = await startTraffic(pulsar, { name: 'demo', everyMs: 200, quick: true });
   await untilFlowing(traffic, { signal: tour.signal }, 25);
   await loseAndReplace(tour, pulsar, traffic);

@@ -148,9 +148,8 @@ public class Traffic {
     var builder = PulsarClient.builder().serviceUrl(System.getenv("SERVICE_URL")).ioThreads(1).statsInterval(0, SECONDS);
     if (System.getenv("TOKEN") != null)
       builder.authentication(AuthenticationFactory.token(System.getenv("TOKEN"))).tlsTrustCertsFilePath(System.getenv("AUTHORITY"));
-    if (System.getenv("QUICK_SECONDS") != null) {
-      int seconds = Integer.parseInt(System.getenv("QUICK_SECONDS"));
-      builder.keepAliveInterval(seconds, SECONDS).connectionTimeout(seconds, SECONDS).maxBackoffInterval(seconds, SECONDS);
+    if (System.getenv("QUICK") != null) {
+      builder.keepAliveInterval(5, SECONDS).connectionTimeout(3, SECONDS).maxBackoffInterval(2, SECONDS);
     }
     return builder.build();
   }

@@ -37,12 +37,10 @@ export interface TrafficOptions {
   readonly name: string;
   /** Each producer's pause between two messages. */
   readonly everyMs: number;
-  /** With `quickSeconds` instead of the client's defaults, by which it notices a dead broker after 30 to 60 s. */
+  /** With the timeouts of docs/pulsar/settings.md instead of the client's defaults, by which it notices a dead broker after 30 to 60 s. */
   readonly quick: boolean;
 }
 
-/** The keep-alive interval, the connection timeout and the longest backoff. */
-export const quickSeconds = 5;
 export const topicCount = 4;
 
 const loginOf = async ({ cluster: { bed }, secure }: PulsarBed): Promise<NodeJS.ProcessEnv> => {
@@ -67,7 +65,7 @@ export const startTraffic = async (pulsar: PulsarBed, options: TrafficOptions): 
       env: {
         SERVICE_URL: serviceUrlOf(pulsar),
         EVERY_MS: String(options.everyMs),
-        ...(options.quick && { QUICK_SECONDS: String(quickSeconds) }),
+        ...(options.quick && { QUICK: '1' }),
         ...(await loginOf(pulsar)),
       },
     },

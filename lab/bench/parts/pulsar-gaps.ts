@@ -5,7 +5,6 @@ import { type Fault, inflict, plannedReplacement, powerLoss, pulsarFaults } from
 import {
   busiestBroker,
   countText,
-  quickSeconds,
   shortfallsIn,
   startTraffic,
   type Traffic,
@@ -38,7 +37,7 @@ const kinds = [
   {
     name: 'quick',
     quick: true,
-    title: `\`keepAliveInterval\`, \`connectionTimeout\` and \`maxBackoffInterval\` of ${quickSeconds} s`,
+    title: 'the timeouts that the manual advises',
   },
 ];
 

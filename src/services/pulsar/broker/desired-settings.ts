@@ -22,12 +22,17 @@ export const baseSettings = ({ settings }: BrokerOptions, { defaults = {}, writt
   return Object.fromEntries(all.filter(([, value]) => value !== ''));
 };
 
-/**
- * A dead broker keeps its topics until its session expires, by Pulsar's default after 30 s. Less than 15 s would end the sessions
- * of living brokers when ZooKeeper's leader dies (docs/internals/pulsar.md).
- */
-export const sessionSettings = (options: BrokerOptions): Settings =>
-  isNewPulsar(options) ? { metadataStoreSessionTimeoutMillis: 15_000 } : {};
+/** How soon a new cluster gives up a dead host (docs/internals/pulsar.md). */
+const deadHostTimeouts = {
+  // A dead broker keeps its topics for so long. Less would end the sessions of living brokers when ZooKeeper's leader dies.
+  metadataStoreSessionTimeoutMillis: 15_000,
+  // A slow bookie's kernel still acknowledges packets, so these can be shorter than the timeout of a request.
+  bookkeeper_clientTcpUserTimeoutMillis: 4_000,
+  bookkeeper_clientConnectTimeoutMillis: 4_000,
+};
+
+export const deadHostSettings = (options: BrokerOptions): Settings =>
+  isNewPulsar(options) ? deadHostTimeouts : {};
 
 export const messageBytesIn = (settings: Settings | undefined): number =>
   Number(settings?.['maxMessageSize'] ?? usualMessageBytes);
