@@ -30,6 +30,7 @@ it('is formed by its first members, each started once, and starts from empty dat
   await lab.until('formed', allServe);
   expect(lab.hosts.map(starts)).toEqual([1, 1, 1]);
   expect([...lab.world.store.keys()].toSorted()).toEqual([
+    'once/pulsar.origin/1',
     'slots/zookeeper/1/1',
     'slots/zookeeper/2/1',
     'slots/zookeeper/3/1',
