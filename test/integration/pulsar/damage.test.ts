@@ -78,8 +78,8 @@ const restartInTurn = async (host: LabHost): Promise<void> => {
   await bookies.until(`${host.id} restarts`, hasRestarted, limitMs);
 };
 
-const send = async (count: number): Promise<void> => {
-  await Promise.all(topics.map((topic) => produce(place(), `persistent://${topic}`, count)));
+const send = async (count: number, bytes = 0): Promise<void> => {
+  await Promise.all(topics.map((topic) => produce(place(), `persistent://${topic}`, count, bytes)));
   sent += count;
 };
 
@@ -117,10 +117,10 @@ const fillUnseen = async (hosts: readonly LabHost[]): Promise<void> => {
   await vi.waitFor(() => send(0), patiently);
   await send(20);
   const failures = (host: LabHost): number => logOf(host).split('Exception flushing ledgers').length;
-  // A single failed flush may do no harm.
+  // A single failed flush may do no harm, and neither may a few small entries.
   const goals = hosts.map((host) => ({ host, goal: failures(host) + 4 }));
   for (const { dir } of hosts) await run(['dd', 'if=/dev/zero', `of=${dir}/ledgers/filler`, 'bs=1k']);
-  while (goals.some(({ host, goal }) => failures(host) < goal)) await send(20);
+  while (goals.some(({ host, goal }) => failures(host) < goal)) await send(20, 1_000);
   for (const { dir } of hosts) rmSync(`${dir}/ledgers/filler`);
   await send(20);
 };

@@ -4,7 +4,7 @@
  */
 import { describe, expect } from 'vitest';
 import { secretName } from '../../../../lab/cluster/cluster.ts';
-import { ailing } from '../../../support/pulsar/hosts.ts';
+import { untilWell } from '../../../support/pulsar/hosts.ts';
 import {
   authority,
   change,
@@ -72,7 +72,7 @@ describe('security', () => {
       statuses: [401, 401],
       answering: [],
     });
-    for (const host of journey.hosts) expect(await ailing(host)).toEqual([]);
+    await untilWell(journey.hosts);
   });
 
   step('each server gets a new certificate', async () => {

@@ -6,7 +6,7 @@ import type { Host } from '../../../../lab/bed/index.ts';
 import { must } from '../../../../lab/bed/run.ts';
 import { agent } from '../../../../lab/cluster/look.ts';
 import { older } from '../../../support/pulsar/distribution.ts';
-import { ailing, propertyOf } from '../../../support/pulsar/hosts.ts';
+import { propertyOf, untilWell } from '../../../support/pulsar/hosts.ts';
 import { change, journey, offer, step } from '../../../support/pulsar/journey.ts';
 import { restartsOf, untilRejected } from '../../../support/pulsar/rolls.ts';
 import { upgrade, versions } from '../../../support/pulsar/upgrade.ts';
@@ -37,7 +37,7 @@ describe('upgrade', () => {
     );
     const restarted = (await restartsOf(hosts, began)).map(({ host, service }) => `${service} on ${host}`);
     expect([...new Set(restarted)]).toEqual([`zookeeper on ${tried.name}`]);
-    for (const host of hosts) expect(await ailing(host)).toEqual([]);
+    await untilWell(hosts);
     expect(await versions()).toEqual([older, older]);
   });
 
