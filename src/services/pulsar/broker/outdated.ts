@@ -88,15 +88,13 @@ const stagesOf = (
   }
   const name = `${service}/outdated-topics`;
   const left = bundles.filter((one) => one > (before.unloaded ?? '') && !isHeartbeat(one)).toSorted();
-  const wants = left
-    .slice(0, perPass)
-    .flatMap((unloaded): readonly Want[] => [
-      unloading(name, admin, unloaded),
-      {
-        kind: 'do',
-        step: note(`${name}/${unloaded}`, kept.write({ ids, outdated: true, unloaded }), because),
-      },
-    ]);
+  const wants = left.slice(0, perPass).flatMap((unloaded): readonly Want[] => [
+    unloading(name, admin, unloaded),
+    {
+      kind: 'do',
+      step: note(`${name}/${unloaded}`, kept.write({ ids, outdated: true, unloaded }), because),
+    },
+  ]);
   const event = "the broker's topics were unloaded, because ledgers have moved to other bookies";
   const end: Want = {
     kind: 'do',
