@@ -29,7 +29,9 @@ it(
       `orders-4 has booted at ${victim.address}`,
     );
     await untilSurvives(witness, {});
-    expect(await outputOf(consume.replace('orders-1', 'orders-4'))).toContain('content:hello');
+    // On a broker's own host, a reverse lookup gives the client a name to verify.
+    const own = consume.replace('orders-1', 'orders-4').replace(' consume', ` --url pulsar+ssl://${victim.address}:6651$&`);
+    expect(await outputOf(own)).toContain('content:hello');
   },
   longMs,
 );

@@ -1,5 +1,6 @@
 /** Gets the material that the configuration asks for: from the agents' authority, from the secret, or from files. */
 import type { Files } from '../../../host/files/port.ts';
+import { lastKnown } from '../../../model/reading.ts';
 import type { Secret } from '../../../model/secret.ts';
 import { idOf, isOfKeyPair, publicTokenKey, secretFor } from '../../../tls/keys.ts';
 import { materialFrom, type Seen, seedsIn, type TlsMaterial, Unusable } from '../../../tls/sources.ts';
@@ -7,6 +8,7 @@ import { tokenFor } from '../../../tls/tokens.ts';
 import { type Goal, signsTokens } from './goal.ts';
 import { canSign, type Material, type MaterialProblem, noMaterial, type TokenKey } from './material.ts';
 import { ownRole, proxyRole, secretKeys } from './options.ts';
+import { reverseNames } from './reverse-names.ts';
 
 const forTls = async (
   { certificates, profile, tls, posture, calls, confined }: Goal,
@@ -18,7 +20,9 @@ const forTls = async (
     (link) => link === 'zookeeper' || link === 'bookkeeper',
   );
   const narrowed = confined && (calls.includes('zookeeper') ? { roleless: true } : { serverOnly: true });
-  const server = tls && { service: profile, names: tls.names, lifetime: tls.lifetime, asClient, ...narrowed };
+  const self = lastKnown(seen.identity)?.value;
+  const ofHost = self && (profile === 'broker' || profile === 'pulsar-proxy') ? reverseNames(self) : [];
+  const server = tls && { service: profile, names: [...tls.names, ...ofHost], lifetime: tls.lifetime, asClient, ...narrowed };
   return await materialFrom({ certificates, secretKey: 'pulsar-tls', server }, seen, files);
 };
 

@@ -16,6 +16,7 @@ import { plain, postureIn } from '../../../../../src/services/pulsar/security/po
 import { configuredMaterial } from '../../../../../src/services/pulsar/security/sources.ts';
 import { evaluateSecurity } from '../../../../../src/services/pulsar/security/verdicts.ts';
 import { issue } from '../../../../../src/tls/authority.ts';
+import { namesIn } from '../../../../../src/tls/certificates.ts';
 import { certificatesIn, keyIdIn, secretFor } from '../../../../../src/tls/keys.ts';
 import { configOf } from '../../../../support/builders/bookkeeper.ts';
 import { facts } from '../../../../support/builders/zookeeper.ts';
@@ -27,7 +28,7 @@ const day = 86_400_000;
 const seed = 's'.repeat(32);
 const files = new FakeFiles(new FakeClock());
 
-const materialFor = (options: JsonObject, keys: { readonly [key: string]: string }, wall = Date.now()) => {
+const materialFor = (options: JsonObject, keys: { readonly [key: string]: string }, wall = Date.now(), identity = facts().identity) => {
   const goal = goalOf(configOf('broker', options, []), 'broker');
   const bundle = parseBundle(
     JSON.stringify({ peer: 'p', ...keys }),
@@ -35,7 +36,7 @@ const materialFor = (options: JsonObject, keys: { readonly [key: string]: string
     '1',
     secretKeysOf(goal),
   );
-  const { at, identity } = facts();
+  const { at } = facts();
   return configuredMaterial(goal, { at: { ...at, wall }, identity, secrets: known(bundle, at) }, files);
 };
 
@@ -60,6 +61,16 @@ describe("the agents' authority", () => {
     } finally {
       rmSync(cwd, { recursive: true });
     }
+  });
+
+  it.each([
+    ['ip-10-0-0-1', { region: 'eu-west-1' }, ['ip-10-0-0-1', 'ip-10-0-0-1.eu-west-1.compute.internal']],
+    ['no_name', { region: 'us-east-1' }, ['ip-10-0-0-1.ec2.internal']],
+    ['mq1.example', {}, ['mq1.example', 'mq1']],
+  ])('names the broker %s as a reverse lookup does', async (hostname, place, names) => {
+    const self = known({ instance: 'i-1', address: '10.0.0.1', tags: {}, hostname, ...place }, facts().at);
+    const { material } = await materialFor({ tls: { plain: 'closed' } }, { 'pulsar-tls': seed }, Date.now(), self);
+    expect(namesIn(material.certificates[0]?.chain ?? '')).toEqual(['10.0.0.1', ...names]);
   });
 
   it('gives the same bytes until a third of the lifetime is over, and then a new key under the same authority', async () => {
