@@ -30,7 +30,9 @@ it(
     );
     await untilSurvives(witness, {});
     // On a broker's own host, a reverse lookup gives the client a name to verify.
-    const own = consume.replace('orders-1', 'orders-4').replace(' consume', ` --url pulsar+ssl://${victim.address}:6651$&`);
+    const own = consume
+      .replace('orders-1', 'orders-4')
+      .replace(' consume', ` --url pulsar+ssl://${victim.address}:6651$&`);
     expect(await outputOf(own)).toContain('content:hello');
   },
   longMs,

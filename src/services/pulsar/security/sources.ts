@@ -22,7 +22,13 @@ const forTls = async (
   const narrowed = confined && (calls.includes('zookeeper') ? { roleless: true } : { serverOnly: true });
   const self = lastKnown(seen.identity)?.value;
   const ofHost = self && (profile === 'broker' || profile === 'pulsar-proxy') ? reverseNames(self) : [];
-  const server = tls && { service: profile, names: [...tls.names, ...ofHost], lifetime: tls.lifetime, asClient, ...narrowed };
+  const server = tls && {
+    service: profile,
+    names: [...tls.names, ...ofHost],
+    lifetime: tls.lifetime,
+    asClient,
+    ...narrowed,
+  };
   return await materialFrom({ certificates, secretKey: 'pulsar-tls', server }, seen, files);
 };
 

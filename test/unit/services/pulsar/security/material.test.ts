@@ -28,7 +28,12 @@ const day = 86_400_000;
 const seed = 's'.repeat(32);
 const files = new FakeFiles(new FakeClock());
 
-const materialFor = (options: JsonObject, keys: { readonly [key: string]: string }, wall = Date.now(), identity = facts().identity) => {
+const materialFor = (
+  options: JsonObject,
+  keys: { readonly [key: string]: string },
+  wall = Date.now(),
+  identity = facts().identity,
+) => {
   const goal = goalOf(configOf('broker', options, []), 'broker');
   const bundle = parseBundle(
     JSON.stringify({ peer: 'p', ...keys }),
@@ -69,7 +74,12 @@ describe("the agents' authority", () => {
     ['mq1.example', {}, ['mq1.example', 'mq1']],
   ])('names the broker %s as a reverse lookup does', async (hostname, place, names) => {
     const self = known({ instance: 'i-1', address: '10.0.0.1', tags: {}, hostname, ...place }, facts().at);
-    const { material } = await materialFor({ tls: { plain: 'closed' } }, { 'pulsar-tls': seed }, Date.now(), self);
+    const { material } = await materialFor(
+      { tls: { plain: 'closed' } },
+      { 'pulsar-tls': seed },
+      Date.now(),
+      self,
+    );
     expect(namesIn(material.certificates[0]?.chain ?? '')).toEqual(['10.0.0.1', ...names]);
   });
 
