@@ -1,14 +1,17 @@
 /** Gets the material that the configuration asks for: from the agents' authority, from the secret, or from files. */
 import type { Files } from '../../../host/files/port.ts';
+import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Secret } from '../../../model/secret.ts';
 import { idOf, isOfKeyPair, publicTokenKey, secretFor } from '../../../tls/keys.ts';
-import { materialFrom, type Seen, seedsIn, type TlsMaterial, Unusable } from '../../../tls/sources.ts';
+import { materialFrom, seedsIn, type TlsMaterial, Unusable } from '../../../tls/sources.ts';
 import { tokenFor } from '../../../tls/tokens.ts';
 import { type Goal, signsTokens } from './goal.ts';
 import { canSign, type Material, type MaterialProblem, noMaterial, type TokenKey } from './material.ts';
 import { ownRole, proxyRole, secretKeys } from './options.ts';
 import { reverseNames } from './reverse-names.ts';
+
+type Seen = Pick<Facts, 'at' | 'host' | 'identity' | 'secrets'>;
 
 const forTls = async (
   { certificates, profile, tls, posture, calls, confined }: Goal,
@@ -21,7 +24,7 @@ const forTls = async (
   );
   const narrowed = confined && (calls.includes('zookeeper') ? { roleless: true } : { serverOnly: true });
   const self = lastKnown(seen.identity)?.value;
-  const ofHost = self && (profile === 'broker' || profile === 'pulsar-proxy') ? reverseNames(self) : [];
+  const ofHost = self && (profile === 'broker' || profile === 'pulsar-proxy') ? reverseNames(self, seen.host.hostname) : [];
   const server = tls && {
     service: profile,
     names: [...tls.names, ...ofHost],

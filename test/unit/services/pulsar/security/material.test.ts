@@ -41,8 +41,8 @@ const materialFor = (
     '1',
     secretKeysOf(goal),
   );
-  const { at } = facts();
-  return configuredMaterial(goal, { at: { ...at, wall }, identity, secrets: known(bundle, at) }, files);
+  const { at, host } = facts();
+  return configuredMaterial(goal, { at: { ...at, wall }, host, identity, secrets: known(bundle, at) }, files);
 };
 
 describe("the agents' authority", () => {
@@ -69,9 +69,9 @@ describe("the agents' authority", () => {
   });
 
   it.each([
-    ['ip-10-0-0-1', { region: 'eu-west-1' }, ['ip-10-0-0-1', 'ip-10-0-0-1.eu-west-1.compute.internal']],
-    ['no_name', { region: 'us-east-1' }, ['ip-10-0-0-1.ec2.internal']],
-    ['mq1.example', {}, ['mq1.example', 'mq1']],
+    ['ip-10-0-0-1', { region: 'eu-west-1' }, ['ip-10-0-0-1', 'host-1', 'ip-10-0-0-1.eu-west-1.compute.internal']],
+    ['no_name', { region: 'us-east-1' }, ['host-1', 'ip-10-0-0-1.ec2.internal']],
+    ['mq1.example other.example', {}, ['mq1.example', 'mq1', 'host-1']],
   ])('names the broker %s as a reverse lookup does', async (hostname, place, names) => {
     const self = known({ instance: 'i-1', address: '10.0.0.1', tags: {}, hostname, ...place }, facts().at);
     const { material } = await materialFor(
