@@ -24,7 +24,10 @@ const forTls = async (
   );
   const narrowed = confined && (calls.includes('zookeeper') ? { roleless: true } : { serverOnly: true });
   const self = lastKnown(seen.identity)?.value;
-  const ofHost = self && (profile === 'broker' || profile === 'pulsar-proxy') ? reverseNames(self, seen.host.hostname) : [];
+  const ofHost =
+    self && (profile === 'broker' || profile === 'pulsar-proxy')
+      ? reverseNames(self, seen.host.hostname)
+      : [];
   const server = tls && {
     service: profile,
     names: [...tls.names, ...ofHost],

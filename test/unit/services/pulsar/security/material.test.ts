@@ -69,7 +69,11 @@ describe("the agents' authority", () => {
   });
 
   it.each([
-    ['ip-10-0-0-1', { region: 'eu-west-1' }, ['ip-10-0-0-1', 'host-1', 'ip-10-0-0-1.eu-west-1.compute.internal']],
+    [
+      'ip-10-0-0-1',
+      { region: 'eu-west-1' },
+      ['ip-10-0-0-1', 'host-1', 'ip-10-0-0-1.eu-west-1.compute.internal'],
+    ],
     ['no_name', { region: 'us-east-1' }, ['host-1', 'ip-10-0-0-1.ec2.internal']],
     ['mq1.example other.example', {}, ['mq1.example', 'mq1', 'host-1']],
   ])('names the broker %s as a reverse lookup does', async (hostname, place, names) => {
