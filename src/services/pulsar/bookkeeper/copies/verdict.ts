@@ -45,7 +45,8 @@ const unreadable = ({ lost, unreachable, topics }: Copies, named: Named): CheckV
 };
 
 const nextStep = ({ leftMs }: Copies, named: Named, isListed: boolean): string => {
-  if (leftMs !== undefined || isListed) return 'the copies are being made';
+  if (leftMs !== undefined) return 'the copies are being made';
+  if (isListed) return 'autorecovery has listed them for copying';
   if (named('gone') !== '')
     return 'they are copied once a new host is in service, or after lostBookieRecoveryDelay';
   return named('down') === ''
