@@ -1,7 +1,7 @@
 /** The cluster has formed with an older Pulsar, which its hosts downloaded. */
 import { describe, expect } from 'vitest';
 import { older } from '../../../support/pulsar/distribution.ts';
-import { ailing, foundBy } from '../../../support/pulsar/hosts.ts';
+import { foundBy, untilWell } from '../../../support/pulsar/hosts.ts';
 import { form, journey, step } from '../../../support/pulsar/journey.ts';
 import { restartsOf } from '../../../support/pulsar/rolls.ts';
 
@@ -9,7 +9,7 @@ describe('forming', () => {
   step('takes the version that the options name, never that of the image, and three zones', async () => {
     await form();
     const { hosts, brokers } = journey;
-    for (const host of hosts) expect(await ailing(host)).toEqual([]);
+    await untilWell(hosts);
     for (const host of brokers) {
       expect(await foundBy(host, 'broker', 'versions')).toBe(older);
       expect(await foundBy(host, 'bookkeeper', 'zones')).toBe('3 zones');

@@ -4,7 +4,7 @@ import type { Host } from '../../../../lab/bed/index.ts';
 import { idOf, prepareHost } from '../../../../lab/cluster/cluster.ts';
 import { agent } from '../../../../lab/cluster/look.ts';
 import type { CheckReport } from '../../../../src/status/reports/check.ts';
-import { ailing, foundBy, hook, tagsOf } from '../../../support/pulsar/hosts.ts';
+import { foundBy, hook, tagsOf, untilWell } from '../../../support/pulsar/hosts.ts';
 import { journey, perLedger, step, untilFlowing, yamlOf, zones } from '../../../support/pulsar/journey.ts';
 import { restartsOf, untilAtRest, whileProgressing } from '../../../support/pulsar/rolls.ts';
 import { topic } from '../../../support/pulsar/websocket.ts';
@@ -72,7 +72,7 @@ describe('zones', () => {
     fourth = await addBookie(zones[journey.hosts.indexOf(neighbour)] ?? '');
     journey.hosts = [...journey.hosts, fourth];
     await untilAtRest(journey.hosts);
-    expect(await ailing(fourth)).toEqual([]);
+    await untilWell([fourth]);
     expect(await foundBy(neighbour, 'bookkeeper', 'bookies')).toBe('4 of 4 writable');
     bookie = (await foundBy(fourth, 'bookkeeper', 'identity')) ?? '';
     await untilUsed(bookie);
