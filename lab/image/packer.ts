@@ -68,7 +68,9 @@ export const bakery = async (bed: Bed, aws: Aws, host: Host): Promise<Bake> => {
   return (variables) => {
     const all = { region: 'eu-west-1', manifest: join(folder, 'manifest.json'), ...variables };
     const given = Object.entries(all).flatMap(([name, value]) => ['-var', `${name}=${value}`]);
-    return bed.execInNamespace(['packer', 'build', '-color=false', ...given, folder], {
+    // At SIGTERM Packer cleans up in AWS, and keeps trying if the emulator has ended with it.
+    const packer = ['timeout', '--kill-after=5', '0', 'packer'];
+    return bed.execInNamespace([...packer, 'build', '-color=false', ...given, folder], {
       env,
       timeoutMs: 600_000,
     });
