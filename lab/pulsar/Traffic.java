@@ -23,6 +23,9 @@ import org.apache.pulsar.client.impl.PulsarClientImpl;
 
 public class Traffic {
   static final long EVERY_MS = Long.parseLong(System.getenv("EVERY_MS"));
+  static final int BYTES = Integer.parseInt(System.getenv("BYTES")), MESSAGES = Integer.parseInt(System.getenv("MESSAGES"));
+  /** The client's queues count messages, and the default of 1,000 large ones would fill its memory. */
+  static final int QUEUE = Math.min(1_000, (4 << 20) / BYTES);
   /** A reader gives up when it has got nothing new for this long. */
   static final long PATIENCE_MS = 120_000;
 
@@ -62,7 +65,7 @@ public class Traffic {
     }
 
     byte[] payload(int number) {
-      var bytes = new byte[512];
+      var bytes = new byte[BYTES];
       new Random(31L * name.hashCode() + number).nextBytes(bytes);
       return ByteBuffer.wrap(bytes).putInt(number).array();
     }
@@ -90,7 +93,7 @@ public class Traffic {
 
     Void produce() throws Exception {
       try (var producer = client.newProducer().topic(name).enableBatching(false).create()) {
-        for (; producing; Thread.sleep(EVERY_MS)) {
+        for (; producing && acknowledged.cardinality() < MESSAGES; Thread.sleep(EVERY_MS)) {
           int number = next++;
           try {
             producer.send(payload(number));
@@ -109,7 +112,7 @@ public class Traffic {
     Void consume() throws Exception {
       var wanted = client.newConsumer().topic(name).subscriptionName("traffic").subscriptionType(SubscriptionType.Shared);
       wanted.subscriptionInitialPosition(SubscriptionInitialPosition.Earliest).acknowledgmentGroupTime(5, SECONDS);
-      try (var consumer = wanted.subscribe()) {
+      try (var consumer = wanted.receiverQueueSize(QUEUE).subscribe()) {
         for (;;) {
           var message = consumer.receive();
           note(consumed, message.getData());
@@ -124,7 +127,7 @@ public class Traffic {
 
     Void readFromStart() throws Exception {
       if (awaits(reread)) {
-        try (var reader = client.newReader().topic(name).startMessageId(MessageId.earliest).create()) {
+        try (var reader = client.newReader().topic(name).startMessageId(MessageId.earliest).receiverQueueSize(QUEUE).create()) {
           while (awaits(reread)) {
             var message = reader.readNext(1, SECONDS);
             if (message != null && note(reread, message.getData())) rereadAt = now();

@@ -39,6 +39,10 @@ export interface TrafficOptions {
   readonly everyMs: number;
   /** With the timeouts of docs/pulsar/settings.md instead of the client's defaults, by which it notices a dead broker after 30 to 60 s. */
   readonly quick: boolean;
+  /** Of a message. Default 512. */
+  readonly bytes?: number;
+  /** Each producer stops after this many acknowledgements. */
+  readonly messages?: number;
 }
 
 export const topicCount = 4;
@@ -65,6 +69,8 @@ export const startTraffic = async (pulsar: PulsarBed, options: TrafficOptions): 
       env: {
         SERVICE_URL: serviceUrlOf(pulsar),
         EVERY_MS: String(options.everyMs),
+        BYTES: String(options.bytes ?? 512),
+        MESSAGES: String(options.messages ?? 2 ** 31 - 1),
         ...(options.quick && { QUICK: '1' }),
         ...(await loginOf(pulsar)),
       },
