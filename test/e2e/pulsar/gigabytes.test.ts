@@ -9,6 +9,8 @@ const name = 'pulsar-gigabytes';
 const [bytes, messages] = [128 * 1024, 6 * 1024];
 const diskBytesPerSecond = 10e6;
 const settings = {
+  // Only the agents copy, as in a drain.
+  bookkeeper: { lostBookieRecoveryDelay: 3_600 },
   broker: { managedLedgerMaxSizePerLedgerMbytes: 64, managedLedgerMinLedgerRolloverTimeMinutes: 0 },
 };
 

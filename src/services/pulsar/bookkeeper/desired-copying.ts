@@ -6,10 +6,12 @@ import type { UnitWant, Want } from '../../../model/want.ts';
 import { unitFile } from '../../common/desired-files.ts';
 import { runningUnit } from '../../common/desired-stage.ts';
 import type { UnitPlaces } from '../../common/places.ts';
+import { rootFile } from '../../common/wants.ts';
+import { copierFlags, copierLauncher, copierSource } from './copier.ts';
 import { workOf } from './copies/pace.ts';
 import { isUnreadable } from './copies/standing.ts';
 import { groupsOn, type LedgerView } from './copies/view.ts';
-import { shellCommand } from './desired-files.ts';
+import { toolCommand } from './desired-files.ts';
 import type { BookkeeperOptions } from './options.ts';
 import { placesOf } from './places.ts';
 
@@ -46,13 +48,17 @@ export const copyingWants = (
   view: LedgerView | undefined,
   because: string,
 ): readonly Want[] => {
-  const { home, user } = placesOf(options);
+  const { home, user, config } = placesOf(options);
+  const stem = `${home}/conf/${places.unitName.replace(/\.service$/, '')}`;
+  const source = rootFile(`${stem}.java`, [copierSource], because);
+  const launcher = rootFile(`${stem}.sh`, [copierLauncher], because);
+  const recover = ['-conf', config, 'recover', '-force', ...flagsOf(view, id), id];
   const file = unitFile(places, {
     description: 'Copies of what a BookKeeper server holds, for the others',
     volumes: [],
     directory: home,
     user,
-    command: shellCommand(options, ['-Xmx256m'], 'recover', '-force', ...flagsOf(view, id), id),
+    command: ['/bin/sh', launcher.path, ...toolCommand(options, copierFlags, [source.path, ...recover])],
     stopSeconds: 10,
     ends: true,
   });
@@ -61,5 +67,5 @@ export const copyingWants = (
     ...runningUnit(places.unitName, [file], rule, because),
     running: view !== undefined,
   };
-  return [file, unit];
+  return [file, ...(unit.running ? [source, launcher] : []), unit];
 };

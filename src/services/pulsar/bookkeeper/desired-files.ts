@@ -140,12 +140,8 @@ export const toolCommand = (
 };
 
 /** A BookieShell command that uses this bookie's configuration. */
-export const shellCommand = (
-  options: BookkeeperOptions,
-  memory: readonly string[],
-  ...command: readonly string[]
-): readonly string[] =>
-  toolCommand(options, memory, [
+const shellCommand = (options: BookkeeperOptions, ...command: readonly string[]): readonly string[] =>
+  toolCommand(options, shortLived, [
     'org.apache.bookkeeper.bookie.BookieShell',
     '-conf',
     placesOf(options).config,
@@ -162,11 +158,11 @@ export const zookeeperCommand = (
 
 /** Creates the metadata of a new BookKeeper cluster. Fails if metadata exists. */
 export const initialiseCommand = (options: BookkeeperOptions): readonly string[] =>
-  shellCommand(options, shortLived, 'initnewcluster');
+  shellCommand(options, 'initnewcluster');
 
 /**
  * Completes an interrupted initialisation. Its last step creates a znode that every tool also creates if it is missing.
  * `listledgers` does so, and then has no ledgers to list.
  */
 export const completeCommand = (options: BookkeeperOptions): readonly string[] =>
-  shellCommand(options, shortLived, 'listledgers');
+  shellCommand(options, 'listledgers');

@@ -18,7 +18,7 @@ export const workOf = (groups: readonly Work[], rate?: number): Work => {
   return { ...work, leftMs: rate === undefined ? undefined : Math.ceil(costOf(work) / rate / 1000) * 1000 };
 };
 
-/** Small ledgers are done first, and say little. So an estimate needs this share of the work, or this much time. */
+/** Small ledgers are done first, and say little. So an estimate needs this share of the work, or this much time and an average ledger. */
 const enough = { share: 0.1, ms: 60_000 };
 
 /** Follows the copying from one census to the next. A ledger that is deleted meanwhile is no progress. */
@@ -51,7 +51,8 @@ export class Pace {
     this.#done = left.size === 0 ? 0 : costs.done;
     if (this.#done === 0) this.#since = now;
     const ms = now - this.#since;
-    const isEnough = ms >= enough.ms || costs.done >= enough.share * (costs.done + costs.left);
+    const isTypical = ms >= enough.ms && costs.done * left.size >= costs.left;
+    const isEnough = isTypical || costs.done >= enough.share * (costs.done + costs.left);
     this.rate = ms > 0 && isEnough ? costs.done / ms : undefined;
   }
 }
