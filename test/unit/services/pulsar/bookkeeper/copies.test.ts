@@ -119,6 +119,15 @@ describe('the count', () => {
     expect(await left(400)).toMatch(/400 ledgers \(400 MiB\) left to copy, about 40 ?s$/);
   });
 
+  it('estimates no time from small ledgers while a large one is under way', async () => {
+    let now = 0;
+    const counter = new Counter(() => now);
+    const large = { ...on(1, 3), bytes: 2 ** 30 };
+    await seen([on(1, 3), large], {}, counter);
+    now += 90_000;
+    expect((await seen([on(1, 4), large], {}, counter)).verdict.because).toMatch(/\(1 GiB\) left to copy$/);
+  });
+
   it('says that autorecovery is off only for a restart', () => {
     const hold = JSON.stringify({ bookie: by.idOf(2), invocation: '', until: 0 });
     const zookeeper = by.reached(treeOf([]).put('/ledgers/underreplication/disable', hold));

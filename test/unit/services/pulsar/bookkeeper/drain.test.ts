@@ -23,10 +23,10 @@ const wantsOf = (observed: Observed, seen: Facts = draining) => {
   if (stage === undefined) throw new Error('no stage');
   return stage.wants;
 };
-/** Without the bookie's own files. */
+/** Without the bookie's own files, and the copier's. */
 const words = (...given: Parameters<typeof wantsOf>) =>
   wordsOf(wantsOf(...given)).filter(
-    (word) => !/^file .*(conf|hostkeel-bookkeeper|bookkeeper.service)$/.test(word),
+    (word) => !/^file .*(conf|hostkeel-bookkeeper|bookkeeper.service|\.java|\.sh)$/.test(word),
   );
 
 const copying = 'file /etc/systemd/system/hostkeel-bookkeeper-copying.service';

@@ -44,6 +44,8 @@ describe('a bookie whose host is gone for good', () => {
     const stage = stageOf(followed());
     expect(wordsOf(stage?.wants ?? [])).toEqual([
       `file ${unit}`,
+      'file /opt/pulsar/conf/hostkeel-bookkeeper-lost.java',
+      'file /opt/pulsar/conf/hostkeel-bookkeeper-lost.sh',
       'unit held',
       `wait barrier: nothing needs ${by.idOf(3)} any more, and it is out of service`,
     ]);
