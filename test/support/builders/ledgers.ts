@@ -8,22 +8,24 @@ export interface GivenLedger {
   /** The ensemble of each segment. A segment has `entries` entries. */
   readonly on: readonly (readonly number[])[];
   readonly entries?: number;
+  /** Of a closed one. */
+  readonly bytes?: number;
   readonly isOpen?: true;
   readonly quorums?: readonly [write: number, ack: number];
   readonly custom?: { readonly [key: string]: string };
 }
 
-/** A closed one has 1 MiB. */
 export const ledgerMetadata = ({
   on,
   entries = 10,
+  bytes = 2 ** 20,
   isOpen,
   quorums: [write, ack] = [2, 2],
   custom = { 'pulsar/managed-ledger': 'shop/orders/persistent/new+%C3%A4' },
 }: GivenLedger): Buffer => {
   const body = encodeMessage(
     [1, write],
-    [3, isOpen ? 0 : 2 ** 20],
+    [3, isOpen ? 0 : bytes],
     [4, on.length * entries - 1],
     [5, isOpen ? 1 : 3],
     ...on.map(
