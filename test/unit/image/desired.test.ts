@@ -132,8 +132,11 @@ describe('an archive', () => {
     const host = new EngineHost();
     await host.converge([await archive('a')]);
     expect(host.downloaded).toEqual([`https://e.org/a.tgz /opt/a/hostkeel-${'a'.repeat(16)}.tar`]);
-    expect(host.processes.calls).toEqual([expect.stringMatching(/^tar --extract .*--directory=\/opt\/a /)]);
-    expect(host.processes.transient).toMatchObject([{ writes: '/opt/a' }]);
+    expect(host.processes.calls).toEqual([
+      expect.stringMatching(/^tar --extract .*--directory=\/opt\/a /),
+      'sync --file-system /opt/a',
+    ]);
+    expect(host.processes.transient).toMatchObject([{ writes: '/opt/a' }, {}]);
     await host.converge([await archive('a')]);
     expect(host.downloaded).toHaveLength(1);
     await host.converge([await archive('b')]);

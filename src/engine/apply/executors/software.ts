@@ -175,29 +175,25 @@ const running =
     );
   };
 
-/** Writes the marker last, so that a half-unpacked archive is unpacked again. */
+/** Writes the marker once all files are on disk, so that the archive is unpacked again after a kill or a power loss. */
 const unpacking =
   (sources: Sources, processes: Processes): Executor<'archive.unpack'> =>
   async ({ url, sha256, path }, context) => {
     const { files } = sources;
     const root = { owner: 'root', group: 'root' };
     await files.ensureDirectory({ path, mode: 0o755, ...root });
-    // The daemon's /var/tmp is its own, and tar runs outside of its sandbox.
-    await withDownload(sources, { url, sha256, suffix: '.tar', folder: path }, context, async (tar) => {
-      const argv = ['tar', '--extract', '--strip-components=1', '--no-same-owner', `--directory=${path}`];
+    const run = async (argv: readonly string[], remedy: string): Promise<void> => {
       const options = { description: `hostkeel: unpack ${path}`, writes: path };
-      const result = await processes.runTransient(
-        [...argv, `--file=${tar}`],
-        options,
-        within(context, INSTALL_MS),
-      );
-      if (result.code === 0) return;
-      throw new OperatorError(
-        'failed',
-        `cannot unpack ${url}: ${outputTail(result)}`,
-        'check that it is a tar file',
-      );
-    });
+      const result = await processes.runTransient(argv, options, within(context, INSTALL_MS));
+      if (result.code !== 0)
+        throw new OperatorError('failed', `cannot unpack ${url}: ${outputTail(result)}`, remedy);
+    };
+    const extract = ['tar', '--extract', '--strip-components=1', '--no-same-owner', `--directory=${path}`];
+    // The daemon's /var/tmp is its own, and tar runs outside of its sandbox.
+    await withDownload(sources, { url, sha256, suffix: '.tar', folder: path }, context, (tar) =>
+      run([...extract, `--file=${tar}`], 'check that it is a tar file'),
+    );
+    await run(['sync', '--file-system', path], `check the disk of ${path}`);
     await files.write({ path: archiveMarker(path), mode: 0o644, ...root, content: [`${sha256}\n`] });
     return { changed: true };
   };

@@ -87,8 +87,15 @@ describe('an archive', () => {
     await run(unpack);
     expect(host.processes.calls).toEqual([
       `tar --extract --strip-components=1 --no-same-owner --directory=/opt/x --file=/opt/x/hostkeel-${sha256.slice(0, 16)}.tar`,
+      'sync --file-system /opt/x',
     ]);
     expect((await host.files.inspect('/opt/x/.hostkeel-archive', { text: true })).text).toBe(`${sha256}\n`);
+  });
+
+  it('that does not reach the disk gets no marker', async () => {
+    host.processes.on('sync', { code: 1, stderr: 'Input/output error' });
+    expect((await run(unpack))?.reason).toContain('Input/output error');
+    expect(host.files.tree.has('/opt/x/.hostkeel-archive')).toBe(false);
   });
 
   it('that is invalid gets no marker, and is unpacked again', async () => {
