@@ -51,6 +51,9 @@ describe('a bookie whose host is gone for good', () => {
     ]);
     const [file] = stage?.wants ?? [];
     expect(file?.kind === 'file' && file.content.join('')).toContain(`-deleteCookie ${by.idOf(3)}`);
+    expect(file?.kind === 'file' && file.content.join('')).toMatch(
+      /ExecStart=\/bin\/sh (\S+-lost)\.sh .* \1\.java -conf /,
+    );
     expect(stage?.required).toBe(false);
   });
 
