@@ -31,8 +31,11 @@ const deadHostTimeouts = {
   bookkeeper_clientConnectTimeoutMillis: 4_000,
 };
 
-export const deadHostSettings = (options: BrokerOptions): Settings =>
-  isNewPulsar(options) ? deadHostTimeouts : {};
+/** Each connection builds a TLS context of its own, and the first write to a bookie waits for them. Pulsar's default is 16. */
+const connectionsPerBookie = { bookkeeperNumberOfChannelsPerBookie: 4 };
+
+export const newClusterSettings = (options: BrokerOptions): Settings =>
+  isNewPulsar(options) ? { ...deadHostTimeouts, ...connectionsPerBookie } : {};
 
 export const messageBytesIn = (settings: Settings | undefined): number =>
   Number(settings?.['maxMessageSize'] ?? usualMessageBytes);

@@ -95,13 +95,14 @@ it.each([
   ['a new cluster', true, {}, ['15000']],
   ['an older cluster', false, {}, []],
   ["an operator's value", true, { metadataStoreSessionTimeoutMillis: 40_000 }, ['40000']],
-])('sets the timeouts for a dead host: %s', (_, isNew, settings, values) => {
+])('sets the timeouts for a dead host and the connections per bookie: %s', (_, isNew, settings, values) => {
   const input = by.input({ settings });
   const options = { ...input.options, isNew };
   const stages = JSON.stringify(brokerProfile.desired({ ...input, options }, facts(), by.observed()));
   expect(stages.match(/(?<=SessionTimeoutMillis=)\d+/g) ?? []).toEqual(values);
   for (const name of ['clientTcpUserTimeoutMillis', 'clientConnectTimeoutMillis'])
     expect(stages.includes(`bookkeeper_${name}=4000`), name).toBe(isNew);
+  expect(stages.includes('bookkeeperNumberOfChannelsPerBookie=4')).toBe(isNew);
 });
 
 describe('a running broker', () => {
