@@ -69,7 +69,7 @@ it('changes to the own authority and to another token key, and keeps neither of 
 }, 2_400_000);
 
 it('goes back to plain connections, removes its keys, and has every message', async () => {
-  configureAll(lab, servers, { tls: undefined });
+  configureAll(lab, servers, { tls: 'off' });
   configureAll(lab, ['broker'], { tokens: undefined });
   configureAll(lab, ['pulsar-client'], { role: undefined });
   await change();
