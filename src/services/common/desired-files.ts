@@ -33,6 +33,8 @@ export interface UnitText {
   readonly stopSeconds: number;
   /** The process exits when its work is done. Absent: it is meant to keep running. */
   readonly ends?: true;
+  /** The process exits with 0 after some failures. */
+  readonly failsWithZero?: boolean;
   /** Further lines of its sandbox. */
   readonly more?: string;
 }
@@ -49,6 +51,7 @@ export const unitFile = (
     needs = [],
     stopSeconds,
     ends,
+    failsWithZero,
     more = '',
   }: UnitText,
 ): FileWant => {
@@ -57,6 +60,7 @@ export const unitFile = (
   const guarded = guard === undefined ? '' : `# ${guard.because}\n${conditions}`;
   const mounts = written === '' ? '' : `RequiresMountsFor=${written}\n`;
   const writable = written === '' ? '' : `ReadWritePaths=${written}\n`;
+  const restart = failsWithZero ? 'always' : 'on-failure';
   const text = `[Unit]
 Description=${description}
 After=${['network.target', ...needs.map((name) => unitPlaces(name).unitName)].join(' ')}
@@ -70,7 +74,7 @@ Group=${user}
 WorkingDirectory=${directory}
 EnvironmentFile=${environmentPath}
 ExecStart=${command.join(' ')}
-Restart=${ends === true ? 'no' : 'on-failure'}
+Restart=${ends === true ? 'no' : restart}
 RestartSec=2
 SuccessExitStatus=143
 TimeoutStopSec=${stopSeconds}

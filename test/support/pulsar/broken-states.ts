@@ -1,4 +1,5 @@
 /** Each broken row of the truth tables in docs/internals/pulsar-checks.md: how it is forced on hosts, and what `fleet wait` must name then. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { agent } from '../../../lab/cluster/look.ts';
 import {
   blank,
@@ -110,7 +111,19 @@ const ofBookie: readonly BrokenState[] = [
       'fail bookkeeper/listen',
       'fail bookkeeper/state: .* no answer',
     ),
-    ({ third }) => freeze('bookkeeper', third),
+    async ({ third }) => {
+      const thaw = await freeze('bookkeeper', third);
+      const sessionExpiry = sleep(25_000);
+      // It then exits with 0, and its paused agent does not start it.
+      return async () => {
+        await sessionExpiry;
+        await thaw();
+        await untilSaid(
+          () => third.run(['systemctl', 'show', '-P', 'NRestarts', unitOf('bookkeeper')]),
+          /^[1-9]/,
+        );
+      };
+    },
   ),
   only(bookie('is down', 'third', 'fail bookkeeper/process', inactive('bookkeeper')), ({ third }) =>
     stop('bookkeeper', third),
