@@ -113,3 +113,13 @@ describe('the files', () => {
     expect(stopSeconds * 1000).toBeGreaterThan(drainMs);
   });
 });
+
+it.each([
+  ['a new', 'always', true],
+  ['an older', 'on-failure', false],
+])('the bookie of %s cluster has Restart=%s', (_, restart, isNew) => {
+  const input = bookkeeper.input({});
+  const options = { ...input.options, isNew };
+  const files = bookkeeperProfile.render({ ...input, options }, sampleHostOf(input.config));
+  expect(textOf(files)).toContain(`\nRestart=${restart}\n`);
+});
