@@ -105,7 +105,8 @@ describe('READY is refused by name, and comes again, after', { timeout: 900_000 
   // Or the agents would fix what is forced. A pause alone keeps no host from being healthy.
   beforeAll(() => Promise.all(cluster.hosts.map(pause)).then(() => undefined));
 
-  it.each(brokenStates.map((state) => [state.name, state] as const))('%s', async (_, { force, rows }) => {
+  it.each(brokenStates.map((state) => [state.name, state] as const))('%s', async (_, state) => {
+    const { force, rows, leavesDoubt } = state;
     const cast = await castOf(cluster.hosts);
     const byAgent = rows.map(({ host, withAgent }): Named => [cast[host], withAgent]);
     const byProbe = rows.flatMap((row): Named[] =>
@@ -119,6 +120,11 @@ describe('READY is refused by name, and comes again, after', { timeout: 900_000 
       ]);
     } finally {
       await undo();
+    }
+    if (leavesDoubt) {
+      await Promise.all(cluster.hosts.map((host) => host.run(['agent', 'resume'])));
+      await withAgents.isReady('converged');
+      await Promise.all(cluster.hosts.map(pause));
     }
     await without.isReady('healthy');
     await withAgents.isReady('healthy');

@@ -70,6 +70,8 @@ const withUnreadableTopic = async (host: Host, other: Host): Promise<Undo> => {
   return () => ask('DELETE', '?force=true');
 };
 
+const leavingDoubt = (state: BrokenState): BrokenState => ({ ...state, leavesDoubt: true });
+
 export const ofData: readonly BrokenState[] = [
   only(clients('its journal stands still', 'third', 'fail bookkeeper/store', onlyAgents), ({ third }) =>
     stallJournal(third),
@@ -99,25 +101,34 @@ export const ofData: readonly BrokenState[] = [
       return () => restartWith('bookkeeper', third);
     },
   ),
-  only(
-    clients('it has restarted without them', 'third', 'fail bookkeeper/ledgers', onlyAgents),
-    async ({ first, third }) => {
-      await produce(first);
-      const undo = await restartWith('bookkeeper', third, withoutLogs);
-      await untilSaid(() => sh(third, `ss -Hltn 'sport = :3181'`), /LISTEN/);
-      return undo;
-    },
+  leavingDoubt(
+    only(
+      clients('it has restarted without them', 'third', 'fail bookkeeper/ledgers', onlyAgents),
+      async ({ first, third }) => {
+        await produce(first);
+        const undo = await restartWith('bookkeeper', third, withoutLogs);
+        await untilSaid(() => sh(third, `ss -Hltn 'sport = :3181'`), /LISTEN/);
+        return undo;
+      },
+    ),
   ),
-  only(
-    clients('its entry logs are deleted', 'third', 'fail bookkeeper/ledgers: they were deleted', onlyAgents),
-    async ({ third }) => {
-      // Until its first flush it has no log of its own, and would make one.
-      await untilSaid(
-        () => sh(third, `${bookiePid}; find "$1/current" -name '*.log' -newer /proc/$pid`, ledgers),
-        /log/,
-      );
-      return withoutLogs(third);
-    },
+  leavingDoubt(
+    only(
+      clients(
+        'its entry logs are deleted',
+        'third',
+        'fail bookkeeper/ledgers: they were deleted',
+        onlyAgents,
+      ),
+      async ({ third }) => {
+        // Until its first flush it has no log of its own, and would make one.
+        await untilSaid(
+          () => sh(third, `${bookiePid}; find "$1/current" -name '*.log' -newer /proc/$pid`, ledgers),
+          /log/,
+        );
+        return withoutLogs(third);
+      },
+    ),
   ),
   only(
     clients('the policies of public/default are deleted', 'first', 'fail broker/namespaces', {

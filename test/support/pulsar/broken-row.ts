@@ -20,6 +20,8 @@ export interface BrokenState {
   readonly name: string;
   readonly force: (cast: Cast) => Promise<Undo>;
   readonly rows: readonly BrokenRow[];
+  /** A bookie's copies stay in doubt until an agent that is not paused has verified them. */
+  readonly leavesDoubt?: true;
 }
 
 const rowOf =
