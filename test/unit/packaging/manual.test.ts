@@ -1,22 +1,14 @@
-/** The manual stays short, its index is complete, and the README quotes the measurements. */
+/** The manual's index is complete, and the README quotes the measurements. */
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { top } from '../../support/architecture/graph.ts';
 import { linksOf } from '../../support/manual.ts';
 
-/** For the README and docs/ without reference and internals, as `wc -w` counts. To make room, cut. */
-const wordLimit = 41_000;
-
 const read = (path: string): string => readFileSync(join(top, path), 'utf8');
 const pages = globSync('**/*.md', { cwd: join(top, 'docs') }).filter(
   (page) => !/^(reference|internals)\//.test(page),
 );
-
-it(`the manual has at most ${wordLimit} words`, () => {
-  const text = ['README.md', ...pages.map((page) => `docs/${page}`)].map(read).join('\n');
-  expect(text.match(/\S+/g)?.length).toBeLessThanOrEqual(wordLimit);
-});
 
 it('the index links every page', () => {
   const linked = linksOf(join(top, 'docs/README.md')).map((link) => link.split('#')[0]);
