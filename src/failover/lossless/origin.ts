@@ -5,9 +5,9 @@ import type { Origin, RoleRecord } from '../../model/roles.ts';
 /**
  * The generation of defaults of a cluster that forms now. 1: lossless commits. 2: backups are verified, too. 3: TLS. 4: a standby
  * needs the variables of its source. 5: a primary that cannot commit is replaced, and the agents perform switchovers.
- * 6: the servers' settings suit the machine.
+ * 6: the servers' settings suit the machine. 7: broken premises and slow deaths count against health.
  */
-export const currentDefaults = 6;
+export const currentDefaults = 7;
 
 export type Durability = 'lossless' | 'semi-sync' | 'async';
 

@@ -83,9 +83,9 @@ export const describeLossless = (name: string, programs: () => Promise<Programs>
     afterAll(() => lab.stop());
 
     it('is what three new servers form, and says so in the record and in the data', async () => {
-      const origin = { defaults: 6, adopted: false };
+      const origin = { defaults: 7, adopted: false };
       expect(recordOf(lab).writers).toMatchObject([{ epoch: 1, lossless: { acks: 1 }, origin }]);
-      expect(await first(one, 'SELECT defaults FROM hostkeel.origin')).toEqual({ defaults: 6 });
+      expect(await first(one, 'SELECT defaults FROM hostkeel.origin')).toEqual({ defaults: 7 });
     });
 
     it('changes the password of replicas that are all locked out, and so cannot acknowledge that', async () => {

@@ -253,7 +253,7 @@ describe('a cluster that begins with data', () => {
 
   it('is new if no agent has had that data', () => {
     expect(originOfData(by.server(), by.marker('i-1', { adopted: true }))).toEqual({
-      defaults: 6,
+      defaults: 7,
       adopted: true,
     });
   });
