@@ -1,4 +1,4 @@
-/** Clusters that release 0.3.0 stored come up, and their agents are upgraded under load. Each step builds on the one before. */
+/** Clusters that releases 0.3.0 and 0.4.0 stored come up, and their agents are upgraded under load. Each step builds on the one before. */
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect } from 'vitest';
@@ -21,9 +21,11 @@ import {
   untilCertificateNeeded,
 } from '../../support/postgresql/cluster.ts';
 
-const commit = '289bc3a';
+const stored = ['289bc3a', 'f03c596'].flatMap((commit) =>
+  storedServers.map((server) => [server, commit] as const),
+);
 
-describe.each(storedServers)('%s', (server) => {
+describe.each(stored)('%s of %s', (server, commit) => {
   let cluster: Cluster;
   let load: Load;
   let upgraded: Host;
@@ -74,7 +76,7 @@ describe.each(storedServers)('%s', (server) => {
     await operate(primary, 'backup verify --logs');
   });
 
-  if (server === 'postgresql')
+  if (server === 'postgresql' && commit === '289bc3a')
     step(
       'its members need no certificates until verify_members is set, and then no commit fails',
       async () => {
