@@ -96,6 +96,14 @@ export interface Warning extends Pick<Problem, 'instance' | 'because' | 'remedy'
   readonly kind: 'zones' | 'notice' | 'retained' | 'configuration' | 'limits' | 'security';
 }
 
+/** A premise of lossless failover that does not hold. */
+export interface OverviewPremise extends Pick<Problem, 'instance' | 'because' | 'remedy'> {
+  /** As the option `waive` takes it. */
+  readonly name: string;
+  /** The loss is waived, or a schema asks for it. */
+  readonly accepted: boolean;
+}
+
 export interface OverviewZones {
   /** Whether the loss of any one zone would be survived now, without a person; absent: not known. */
   readonly survives?: boolean;
@@ -144,7 +152,7 @@ export interface Overview {
   /** No server of this cluster is ever a primary, as with Pulsar. */
   readonly writerless?: true;
   /**
-   * `pass`: all is well. `survives` is then false only if the configuration asks for no more. `degraded`: clients are
+   * `pass`: all is well. `survives` is then false only if the configuration asks for no more, or with `failsOver`. `degraded`: clients are
    * served, but something is wrong. `fail`: clients are not served. `unknown`: this host cannot tell.
    */
   readonly outcome: Outcome;
@@ -158,6 +166,10 @@ export interface Overview {
   readonly epoch?: number;
   /** Whether the loss of the primary (for Pulsar: of any one host) would be survived now; absent: not known. */
   readonly survives?: boolean;
+  /** `survives` is false only because of a broken premise: a successor would take the writes, but may lack commits. */
+  readonly failsOver?: true;
+  /** Absent if none is broken. */
+  readonly brokenPremises?: readonly OverviewPremise[];
   /** Absent if the zones are not known, and for a single server. */
   readonly zones?: OverviewZones;
   readonly warnings?: readonly Warning[];

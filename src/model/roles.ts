@@ -1,4 +1,5 @@
 /** The types of the role record, whose epochs say which server may take writes (the record rule in docs/internals/protocol.md). */
+import type { RecordedPremise } from './premise.ts';
 
 /** A holder is an instance and the server's own identity, never an address. */
 export interface Holder {
@@ -66,6 +67,13 @@ export interface ClaimEntry {
   readonly at: string;
 }
 
+/** What the agents had last observed when a successor was activated (the premise rule in docs/internals/protocol.md). */
+export interface HandoverPremises {
+  readonly broken?: readonly RecordedPremise[];
+  /** An earlier primary of this cluster has answered a commit whose wait a client had killed or cancelled. */
+  readonly cancelsSeen?: true;
+}
+
 /** Whether a new primary has every commit that the old primary acknowledged (the successor rule in docs/internals/protocol.md). */
 export type Handover =
   /** `primary`: it has all that the old primary had once it was read-only. `replicas`: all that the witnesses received. */
@@ -88,7 +96,7 @@ export interface ActivationEntry {
   readonly epoch: number;
   readonly previousClosed: 'none' | 'ack' | 'gone' | 'lease';
   /** Absent for a cluster's first primary, and in entries of releases up to 0.2.0. */
-  readonly handover?: Handover;
+  readonly handover?: Handover & HandoverPremises;
   /** If the claim `announces`, or commits wait for two replicas: what its holder had before its first write. */
   readonly position?: string;
   readonly at: string;
@@ -105,6 +113,8 @@ export interface ReturnedEntry {
   readonly saved?: string;
   /** Whether clients had killed or cancelled commits that waited. Absent if the server left no evidence. */
   readonly cancelled?: boolean;
+  /** The premises that it had last found broken as the primary. */
+  readonly broken?: readonly RecordedPremise[];
   readonly at: string;
 }
 

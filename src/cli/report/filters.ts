@@ -27,7 +27,7 @@ const published = byName(
 
 /** By the path on the daemon's socket. */
 export const daemonFilters: { readonly [path: string]: Filter } = {
-  overview: fields('cluster outcome at checkedMs epoch survives moving alone', {
+  overview: fields('cluster outcome at checkedMs epoch survives failsOver moving alone', {
     durability: fields('inForce wanted commitsWait acknowledging acks witnesses'),
     zones: fields('survives', { critical: tokens }),
     members: listOf(

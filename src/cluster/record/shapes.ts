@@ -82,6 +82,9 @@ export const isClaimEntry = entryGuard<ClaimEntry>({
   voters: count,
   at: line,
 });
+const broken = z.optional(
+  z.array(z.object({ name: text, instance: text, because: text, waived: z.optional(z.boolean()) })),
+);
 export const isActivationEntry = entryGuard<ActivationEntry>({
   epoch: count,
   previousClosed: z.enum(['none', 'ack', 'gone', 'lease']),
@@ -92,6 +95,8 @@ export const isActivationEntry = entryGuard<ActivationEntry>({
       why: z.optional(line),
       lacks: z.optional(text),
       cancellable: z.optional(z.boolean()),
+      broken,
+      cancelsSeen: z.optional(z.boolean()),
     }),
   ),
   position: z.optional(position),
@@ -102,6 +107,7 @@ export const isReturned = entryGuard<ReturnedEntry>({
   lacks: text,
   saved: z.optional(line),
   cancelled: z.optional(z.boolean()),
+  broken,
   at: line,
 });
 export const isVoters = entryGuard<VotersEntry>({

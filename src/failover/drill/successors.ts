@@ -6,6 +6,7 @@ import { lastKnown } from '../../model/reading.ts';
 import { endDowntime, endLag, runCycle } from '../../model/remedies.ts';
 import type { Voter } from '../../model/roles.ts';
 import type { Objection } from '../../model/switchover.ts';
+import { whyLastChoice } from '../premises/report.ts';
 import { successorLagSeconds } from '../role/voters.ts';
 import { publishedOf, type SwitchoverSnapshot, seenAt } from '../switchover/snapshot.ts';
 import { unhealthyText, withErrant } from '../switchover/target.ts';
@@ -51,6 +52,14 @@ const unfit = (snapshot: SwitchoverSnapshot, voter: Voter, barred: readonly stri
     : [`Orchestrator does not see it replicate from ${nameOfVoter(writer)}`, there(runCycle)];
 };
 
+/** Why this voter is promoted only if no other can be. */
+const flawOf = (snapshot: SwitchoverSnapshot, { instance }: Voter): Unfit | undefined => {
+  const { lacks } = publishedOf(snapshot, instance);
+  if (lacks.length > 0) return [`it lacks ${lacks.join(', ')}`, 'give that host what it lacks'];
+  const because = whyLastChoice(snapshot.statuses.get(instance)?.services[snapshot.service]);
+  return because === undefined ? undefined : [because, 'agent status'];
+};
+
 const objection = (voter: Voter, because: string, remedy: string): Objection => ({
   because: `${nameOfVoter(voter)}: ${because}`,
   remedy,
@@ -76,13 +85,9 @@ export const successorsOf = (snapshot: SwitchoverSnapshot, settings: DrillSettin
   const why = new Map(others.map((voter) => [voter, unfit(snapshot, voter, settings.barred ?? [])]));
   const lag = ({ instance }: Voter): number =>
     publishedOf(snapshot, instance).lagSeconds ?? Number.POSITIVE_INFINITY;
-  const lacksOf = ({ instance }: Voter) => publishedOf(snapshot, instance).lacks;
-  if (others.some((voter) => why.get(voter) === undefined && lacksOf(voter).length === 0))
-    for (const voter of others.filter((one) => lacksOf(one).length > 0))
-      why.set(
-        voter,
-        why.get(voter) ?? [`it lacks ${lacksOf(voter).join(', ')}`, 'give that host what it lacks'],
-      );
+  const flaws = new Map(others.map((voter) => [voter, flawOf(snapshot, voter)]));
+  if (others.some((voter) => why.get(voter) === undefined && flaws.get(voter) === undefined))
+    for (const voter of others) why.set(voter, why.get(voter) ?? flaws.get(voter));
   const possible = others
     .filter((voter) => why.get(voter) === undefined)
     .toSorted((a, b) => {

@@ -2,10 +2,12 @@
  * Proves that this server has every commit that the old primary acknowledged (the successor rule in docs/internals/protocol.md).
  * That is checked before the claim, and again before the activation: only then can the reports no longer change. Pure.
  */
+
 import { nameOfVoter, quorumOf } from '../../cluster/members/digest.ts';
 import { lastActivated, sameHolder } from '../../cluster/record/epochs.ts';
-import type { ClaimEntry, Handover, RoleRecord, Voter } from '../../model/roles.ts';
+import type { ClaimEntry, Handover, HandoverPremises, RoleRecord, Voter } from '../../model/roles.ts';
 import { isElecting } from '../election/move.ts';
+import { premisesAtHandover } from '../premises/handover.ts';
 import { addressOf } from '../role/address.ts';
 import { type RoleDecision, type RoleInput, wait } from '../role/types.ts';
 import { recordStatusOf } from '../role/voters.ts';
@@ -180,8 +182,7 @@ export const untilProved = (
     : { kind: 'fetch', from: donor.voter, because: lacks };
 };
 
-/** What `opened/<epoch>` says of the commits before it. */
-export const handoverOf = (
+const proofOf = (
   { local, gtid, durability }: RoleInput,
   { opened, complete, primary }: Evidence,
   { unproved }: ClaimEntry,
@@ -194,3 +195,13 @@ export const handoverOf = (
   // An entry of the role store has a size limit.
   return { kind: 'unproved', why, ...(lacks ? { lacks: lacks.slice(0, 1_000) } : {}) };
 };
+
+/** What `opened/<epoch>` says of the commits before it. */
+export const handoverOf = (
+  input: RoleInput,
+  evidence: Evidence,
+  claim: ClaimEntry,
+): Handover & HandoverPremises => ({
+  ...proofOf(input, evidence, claim),
+  ...premisesAtHandover(input, evidence.opened),
+});

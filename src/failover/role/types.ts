@@ -56,6 +56,10 @@ export interface LocalServer {
   readonly passive?: string;
   /** It lacks an extension, a plugin or the like that the primary has. */
   readonly unequipped?: boolean;
+  /** All that its service has published in this pass, for declared reports to read. */
+  readonly published?: object | undefined;
+  /** Why an empty cluster must not begin with this server's settings. */
+  readonly refusesToForm?: Pick<RefuseDecision, 'because' | 'remedy'> | undefined;
   /** The logical slots that it would have as the primary. */
   readonly failoverSlots?: readonly string[] | undefined;
   /** As the primary, it would soon have to give way to a host with more room. */

@@ -31,6 +31,12 @@ export const executedWhileWritable = (
 export const isPassive = (input: RoleInput, instance: string): boolean =>
   (instance === input.self.instance ? input.local : freshServer(input, instance)).passive !== undefined;
 
+/** What the service of a voter has published, however old. */
+export const publishedBy = (input: RoleInput, instance: string): object | undefined =>
+  instance === input.self.instance
+    ? input.local.published
+    : answerOf(input, instance)?.status?.services[input.service];
+
 export const isUnequipped = (input: RoleInput, instance: string): boolean =>
   instance === input.self.instance
     ? input.local.unequipped === true

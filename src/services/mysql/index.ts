@@ -11,6 +11,7 @@ import { known, lastKnown } from '../../model/reading.ts';
 import type { Published } from '../../model/report.ts';
 import { sourceKey } from '../../model/source.ts';
 import { upgradeUnit } from '../../model/upgrade.ts';
+import { withPremises } from '../common/premises/index.ts';
 import { actionAdvice } from '../common/replication/actions.ts';
 import { coordinatorStages } from '../common/replication/coordinator.ts';
 import { publishDelay } from '../common/replication/delay.ts';
@@ -42,6 +43,7 @@ import { dialects } from './dialect/index.ts';
 import { observe } from './observe.ts';
 import { type Observed, receivedOf, type ServerState } from './observed.ts';
 import { hasOrchestrator, type MysqlOptions, optionsSchema, problemsOf } from './options.ts';
+import { mysqlPremises } from './premises/index.ts';
 import { publishRejoin } from './rejoin/repair.ts';
 import { rollbackStages } from './rejoin/rollback.ts';
 import { haltOf } from './replication/desired/broken.ts';
@@ -235,4 +237,4 @@ const serverProfile: Profile<MysqlOptions, Observed> = {
   },
 };
 
-export const mysqlProfile = withDeclared(serverProfile);
+export const mysqlProfile = withDeclared(withPremises(serverProfile, mysqlPremises));

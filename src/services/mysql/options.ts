@@ -9,6 +9,7 @@ import type { Elects } from '../../model/election.ts';
 import { docPage } from '../../model/remedies.ts';
 import { absolute, port } from '../common/options.ts';
 import { packageList } from '../common/packages.ts';
+import { waiveOption } from '../common/premises/option.ts';
 import { backlogProblems, maxBacklogOption } from '../common/replication/backlog-option.ts';
 import { diskFailoverOption } from '../common/replication/disk-option.ts';
 import { followUpFields, namedTwice } from '../common/replication/follow-up-options.ts';
@@ -150,6 +151,7 @@ export const optionsSchema = z.strictObject({
     .describe("part of the host's memory that InnoDB's buffer pool takes"),
   tuning: tuningOption,
   max_backlog: maxBacklogOption,
+  waive: waiveOption,
   settings: z
     .record(z.string().regex(/^[A-Za-z][\w-]*$/, 'the name of a server variable'), setting)
     .default({})

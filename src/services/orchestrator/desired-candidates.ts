@@ -8,7 +8,8 @@
 
 import { quorumOf } from '../../cluster/members/digest.ts';
 import { joinersOf } from '../../cluster/voters/change-view.ts';
-import { serverIn } from '../../failover/role/server-report.ts';
+import { whyLastChoice } from '../../failover/premises/report.ts';
+import { serverIn, serviceOf } from '../../failover/role/server-report.ts';
 import type { SeenServer } from '../../model/arbiter.ts';
 import type { Facts } from '../../model/facts.ts';
 import { field } from '../../model/fields.ts';
@@ -106,28 +107,31 @@ const unfitness = (input: CandidatesInput, host: string): Unfit | undefined => {
   return { because: `no agent of ${peer?.instance ?? host} ${says}`, afterMs: unreachableMs };
 };
 
-/** A server that lacks something is barred while another replica will do. */
+/** A server that lacks something, or whose data may differ, is barred while another replica will do. */
 const unequipped = (input: CandidatesInput, host: string): Unfit | undefined => {
   const { facts, self, voters } = input;
-  const serverAt = (address: string) =>
-    serverIn(
-      address === self
-        ? facts.published
-        : facts.peers.find((peer) => peer.address === address)?.status?.services,
-    );
-  const { lacks } = serverAt(host);
+  const servicesAt = (address: string) =>
+    (address === self
+      ? facts.published
+      : facts.peers.find((peer) => peer.address === address)?.status?.services) ?? {};
+  const flawOf = (address: string): string | undefined => {
+    const services = servicesAt(address);
+    const { lacks } = serverIn(services);
+    if (lacks.length > 0) return `${address} lacks ${lacks.join(', ')}`;
+    const because = whyLastChoice(services[serviceOf({ services }) ?? '']);
+    return because && `on ${address}, ${because}`;
+  };
   const willDo = ({ address }: Voter): boolean => {
-    const other = serverAt(address);
+    const other = serverIn(servicesAt(address));
     return (
       other.readOnly === true &&
       Boolean(other.replicatesFrom) &&
-      other.lacks.length === 0 &&
+      flawOf(address) === undefined &&
       !unfitness(input, address)
     );
   };
-  return lacks.length > 0 && voters.some(willDo)
-    ? { because: `${host} lacks ${lacks.join(', ')}`, afterMs: 0 }
-    : undefined;
+  const because = flawOf(host);
+  return because !== undefined && voters.some(willDo) ? { because, afterMs: 0 } : undefined;
 };
 
 const register = (

@@ -8,6 +8,7 @@ import { lastKnown } from '../../model/reading.ts';
 import { declareReport } from '../../model/report.ts';
 import { timed } from '../common/check-verdict.ts';
 import { programFiles } from '../common/desired-program.ts';
+import { withPremises } from '../common/premises/index.ts';
 import { tlsSecretKeys } from '../common/tls-option.ts';
 import { withBackups } from './backup/index.ts';
 import { checkDisk } from './check-disk.ts';
@@ -23,6 +24,7 @@ import { observe } from './observe.ts';
 import type { Observed } from './observed.ts';
 import { inapplicable, optionsSchema, type PostgresqlOptions, secretKeyOf, validate } from './options.ts';
 import { binFolders, placesOf } from './places.ts';
+import { postgresqlPremises } from './premises/index.ts';
 import { linesOf } from './settings.ts';
 import { withSource } from './source/index.ts';
 import { sqlClient } from './sql-client.ts';
@@ -85,6 +87,8 @@ const server: Profile<PostgresqlOptions, Observed> = {
 export const postgresqlProfile = withUmbrella(withBackups(server));
 
 /** `agent remove` does not take the service of a cluster away. */
-const { leaves: _, ...member } = withUmbrella(withBackups(withSource(withDeclared(replicated(server)))));
+const { leaves: _, ...member } = withUmbrella(
+  withBackups(withSource(withDeclared(withPremises(replicated(server), postgresqlPremises)))),
+);
 
 export const postgresqlMemberProfile: typeof server = member;

@@ -7,6 +7,7 @@ import type { ProfileInput } from '../../engine/profile/profile.ts';
 import { docPage } from '../../model/remedies.ts';
 import { memory, port } from '../common/options.ts';
 import { packageList } from '../common/packages.ts';
+import { waiveOption } from '../common/premises/option.ts';
 import { maxBacklogOption } from '../common/replication/backlog-option.ts';
 import { diskFailoverOption } from '../common/replication/disk-option.ts';
 import { followUpFields } from '../common/replication/follow-up-options.ts';
@@ -103,6 +104,7 @@ export const optionsSchema = z.strictObject({
   disk_failover: diskFailoverOption,
   tuning: tuningOption,
   max_backlog: maxBacklogOption,
+  waive: waiveOption,
   maintenance_window: windowOption,
   ...followUpFields,
 });
@@ -190,6 +192,7 @@ const clusterOptionsIn = ({
   disk_failover,
   tuning,
   max_backlog,
+  waive,
   maintenance_window,
   tags,
   route53,
@@ -204,6 +207,7 @@ const clusterOptionsIn = ({
     disk_failover,
     tuning,
     max_backlog,
+    waive,
     maintenance_window,
     tags,
     route53,

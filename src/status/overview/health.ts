@@ -16,9 +16,9 @@ const streamsOf = (overview: Overview) => {
 
 /** Rates only the ability to fail over. A host's other problems belong to its own checks. */
 const failoverOutcome = (overview: Overview): Outcome => {
-  const { outcome, survives } = overview;
+  const { outcome, survives, failsOver } = overview;
   if (outcome !== 'degraded') return outcome;
-  if (survives !== true) return survives === false ? 'fail' : 'unknown';
+  if (survives !== true && !failsOver) return survives === false ? 'fail' : 'unknown';
   return replicasOf(overview).every(({ state }) => state === 'streaming') ? 'pass' : 'degraded';
 };
 
@@ -132,6 +132,11 @@ export const overviewSamples = (overview: Overview): readonly Sample[] => [
           'cluster_replicas_streaming',
           'Replicas that are replicating from the primary.',
           streamsOf(overview).streaming,
+        ),
+        gauge(
+          'cluster_premises_broken',
+          'Broken premises with which a failover could lose commits, without those that are accepted.',
+          overview.brokenPremises?.filter(({ accepted }) => !accepted).length ?? 0,
         ),
       ]),
   ...durabilitySamples(overview),

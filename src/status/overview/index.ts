@@ -271,7 +271,7 @@ export const overviewOf = (input: OverviewInput): Overview => {
     because: withNames(problem.because, names),
     remedy: withNames(problem.remedy, names),
   }));
-  const { epoch, survives, moving, durability, backlog } = evaluation;
+  const { epoch, survives, failsOver, brokenPremises = [], moving, durability, backlog } = evaluation;
   const maintenance = maintenanceOf(input, hosts);
   const { rollout, ...configuration } = evaluateConfiguration(input, hosts);
   const remarks = [
@@ -297,6 +297,8 @@ export const overviewOf = (input: OverviewInput): Overview => {
     ...(ages.length === 0 ? {} : { checkedMs: Math.max(...ages) }),
     ...(epoch === undefined ? {} : { epoch }),
     ...(survives === undefined ? {} : { survives }),
+    ...(failsOver && { failsOver }),
+    ...(brokenPremises.length > 0 && { brokenPremises }),
     ...zonesOf(evaluation.zoneRisks, survives, problems.length === 0),
     ...(warnings.length === 0 ? {} : { warnings }),
     ...(durability && { durability }),

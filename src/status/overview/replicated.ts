@@ -17,6 +17,7 @@ import { remarksOf } from './durability-remarks.ts';
 import { equipmentProblems, settingWarnings } from './equipment.ts';
 import type { ClusterEvaluation, Host, OverviewInput } from './input.ts';
 import { pendingSwitchoverText } from './pending-switchover.ts';
+import { evaluatePremises, type PremisesEvaluation } from './premises.ts';
 import { asReader } from './readers.ts';
 import { coveredChecks, primaryOf, replicaOf, type Server } from './servers.ts';
 import { followingText, sourceOf, sourceRemarks, standbyOf } from './source.ts';
@@ -31,7 +32,10 @@ const streamText = (replicas: readonly Server[]): string => {
   return `, ${count} of ${replicas.length} ${replicas.length === 1 ? 'replica streams' : 'replicas stream'}`;
 };
 
-type ClusterSummary = Pick<ClusterEvaluation, 'serves' | 'sentence' | 'survives' | 'problems' | 'moving'>;
+type ClusterSummary = Pick<
+  ClusterEvaluation,
+  'serves' | 'sentence' | 'survives' | 'failsOver' | 'problems' | 'moving'
+>;
 
 /** A host that reaches no majority may itself be the one that is cut off. */
 const withoutWrites = (primary: Server, servers: readonly Server[], voters: number): ClusterSummary => {
@@ -172,6 +176,7 @@ const withWrites = (
   survival: Survival,
   service: string,
   { summary, waiting, losses, problems }: DurabilityEvaluation,
+  premises: PremisesEvaluation,
 ): ClusterSummary => {
   const all = [...problems, ...survivalProblems(survival, service)];
   const survives = survival.survives === undefined ? {} : { survives: survival.survives };
@@ -185,7 +190,12 @@ const withWrites = (
   const writes =
     waiting === undefined ? 'takes the writes' : `is writable, but commits may wait (${waiting})`;
   const source = sourceOf(host, service);
-  const sentence = `${name} ${source ? followingText(source) : writes}${streamText(replicas)}, and the loss of ${name} ${survivalText(survival, losses)}.`;
+  const opening = `${name} ${source ? followingText(source) : writes}${streamText(replicas)}, and the loss of ${name}`;
+  if (survival.survives === true && premises.withdrawn !== undefined) {
+    const sentence = `${opening} could LOSE acknowledged commits: ${premises.withdrawn}.`;
+    return { serves: true, sentence, survives: false, failsOver: true, problems: all };
+  }
+  const sentence = `${opening} ${survivalText(survival, [...losses, ...premises.losses])}.`;
   return { serves: true, sentence, ...survives, problems: all };
 };
 
@@ -232,11 +242,20 @@ export const evaluateReplicated = (
   const { settings } = input.failover;
   const seen = reports && primary && { reports, settings, primary, replicas: voters };
   const durability = seen && evaluateClusterDurability(seen);
+  const premises = seen && evaluatePremises({ ...reports, primary, replicas: voters });
   const steady = (): ClusterSummary => {
-    if (primary === undefined || durability === undefined) return withoutPrimary(input, top?.holder.instance);
+    if (primary === undefined || durability === undefined || premises === undefined)
+      return withoutPrimary(input, top?.holder.instance);
     if (!primary.serves)
       return { ...withoutWrites(primary, servers, voting.length), problems: banProblems(input, primary) };
-    return withWrites(primary, replicas, survivalOf(input, voters, voting.length), service, durability);
+    return withWrites(
+      primary,
+      replicas,
+      survivalOf(input, voters, voting.length),
+      service,
+      durability,
+      premises,
+    );
   };
   const awaiting = primary && durability?.awaitsReplica && awaitingReplica(primary, voters, service);
   const lost = primary?.serves ? undefined : lostMajority(input, hosts, voting);
@@ -245,7 +264,10 @@ export const evaluateReplicated = (
   // While the writes move, servers stop and change their source as they should.
   const reported = whole.moving ? [] : awaiting ? replicas : servers;
   const catchingUp = holder && whole.serves !== true ? catchingUpText(hosts, holder, service) : '';
-  const pace = holder && whole.serves ? evaluateBacklog(input, holder, service, whole.survives) : undefined;
+  const pace =
+    holder && whole.serves
+      ? evaluateBacklog(input, holder, service, whole.failsOver ?? whole.survives)
+      : undefined;
   const placed = hosts.filter(({ member }) => voting.includes(member.id));
   return {
     ...whole,
@@ -274,8 +296,10 @@ export const evaluateReplicated = (
       ...reported.flatMap(({ problems }) => problems),
       ...equipmentProblems(placed, service),
       ...whole.problems,
+      ...(premises?.problems ?? []),
     ],
-    warnings: settingWarnings(placed, service),
+    ...(premises && { brokenPremises: premises.broken }),
+    warnings: [...(premises?.warnings ?? []), ...settingWarnings(placed, service)],
     covers: coveredChecks.map((check) => `${service}/${check}`),
   };
 };

@@ -2,6 +2,7 @@
  * Adds what an old primary found at its return to the role record, where it outlives the host. It is noted first: once the
  * server replicates or is rebuilt, it cannot be found again. Pure.
  */
+
 import * as z from 'zod';
 import { encode } from '../../../cluster/record/entries.ts';
 import { activationOf } from '../../../cluster/record/epochs.ts';
@@ -14,6 +15,7 @@ import { lastKnown } from '../../../model/reading.ts';
 import type { ReturnedEntry } from '../../../model/roles.ts';
 import type { DesiredStage } from '../../../model/want.ts';
 import { sideStage } from '../desired-stage.ts';
+import { brokenBefore } from '../premises/note.ts';
 import { create, note } from './steps.ts';
 
 export const returnNote = declareNote(
@@ -27,18 +29,26 @@ export const returnNote = declareNote(
 );
 
 /** An entry of the role store has a size limit. */
-const mostCharacters = 2_000;
+const mostCharacters = 1_500;
 
 export const returnedNote = (
   service: string,
-  { at, members }: BaseFacts,
-  { lacks, ...found }: Omit<ReturnedEntry, 'v' | 'at'>,
+  facts: BaseFacts,
+  { lacks, ...found }: Omit<ReturnedEntry, 'v' | 'at' | 'broken'>,
 ): NoteWrites => {
+  const { at, members } = facts;
+  const broken = brokenBefore(facts, service, found.epoch);
   const shown =
     lacks.length <= mostCharacters
       ? lacks
       : `${lacks.slice(0, mostCharacters).replace(/[^,:]*$/, '')} and more`;
-  const entry = { v: 1 as const, ...found, lacks: shown, at: new Date(at.wall).toISOString() };
+  const entry = {
+    v: 1 as const,
+    ...found,
+    lacks: shown,
+    ...(broken.length > 0 && { broken }),
+    at: new Date(at.wall).toISOString(),
+  };
   return returnNote(service).write({ incarnation: lastKnown(members)?.value.incarnation ?? '', entry });
 };
 
@@ -53,7 +63,8 @@ export const awaitsReturn = (service: string, facts: BaseFacts, epoch: number): 
   const record = lastKnown(facts.roles)?.value;
   const handover = record && activationOf(record, epoch)?.handover;
   const isKnown = handover?.kind === 'complete' ? !handover.cancellable : handover?.lacks !== undefined;
-  return !isKnown && notedOf(service, facts)?.entry.epoch !== epoch;
+  const wasBroken = handover?.broken !== undefined || brokenBefore(facts, service, epoch).length > 0;
+  return (!isKnown || wasBroken) && notedOf(service, facts)?.entry.epoch !== epoch;
 };
 
 export const returnedStages = (service: string, facts: BaseFacts): readonly DesiredStage[] => {

@@ -5,14 +5,18 @@
 
 import { nameOfVoter } from '../../../cluster/members/digest.ts';
 import { clusterPause } from '../../../cluster/pause.ts';
+import { activationOf } from '../../../cluster/record/epochs.ts';
 import { isProved } from '../../../cluster/record/handovers.ts';
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import { serverReport } from '../../../failover/role/server-report.ts';
 import type { Facts } from '../../../model/facts.ts';
+import { breachOf } from '../../../model/premise.ts';
+import { lastKnown } from '../../../model/reading.ts';
 import type { RebuildView, Repair } from '../../../model/rebuild.ts';
 import type { Published } from '../../../model/report.ts';
 import { effectOf, pauseInForce } from '../../../model/state.ts';
 import type { Objection } from '../../../model/switchover.ts';
+import { brokenBefore } from '../../common/premises/note.ts';
 import { otherReplicas, reportedBy } from '../../common/replication/rebuild-scope.ts';
 import type { RebuildContext } from '../datadir/rebuild-context.ts';
 import { rebuildProgress } from '../datadir/rebuild-progress.ts';
@@ -47,6 +51,15 @@ export const saveFailure = (context: RoleContext, returned: Returned): string | 
   return result === 'failed' ? detail : undefined;
 };
 
+/** The saved transactions are then not all that only this server has. */
+const mayHaveUnlogged = ({ input, facts }: RoleContext, { next }: Returned): boolean => {
+  const record = lastKnown(facts.roles)?.value;
+  const recorded = (record && activationOf(record, next.epoch)?.handover?.broken) ?? [];
+  return [...recorded, ...brokenBefore(facts, input.service, next.epoch)].some(
+    ({ name }) => breachOf(name).leavesRows,
+  );
+};
+
 const repairOf = (context: RoleContext): Repair | undefined => {
   const returned = returnedOf(context);
   if (returned?.unacknowledged !== true || !returned.errant?.length) return undefined;
@@ -55,7 +68,9 @@ const repairOf = (context: RoleContext): Repair | undefined => {
   const errant = returned.errant.map(({ name }) => name);
   const { state, roles, at } = context.facts;
   const paused = (pauseInForce(state.pause, at) ?? clusterPause(roles, at)) ? { paused: true as const } : {};
-  const keeps = standInOf(context.input.service, context.facts) ? { keeps: true as const } : {};
+  const isKept =
+    standInOf(context.input.service, context.facts) !== undefined || mayHaveUnlogged(context, returned);
+  const keeps = isKept ? { keeps: true as const } : {};
   return {
     epoch: returned.held.epoch,
     errant,

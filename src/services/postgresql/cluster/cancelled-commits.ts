@@ -69,3 +69,6 @@ export const cancelsLately = async (
   searches.set(input.service, { at: now, from: line === undefined ? (from + now) / 2 : now, foundAt: found });
   return now - found < dayMs;
 };
+
+/** Whether a search of this process has found one. */
+export const hasFoundCancels = ({ service }: Input): boolean => (searches.get(service)?.foundAt ?? 0) > 0;

@@ -21,6 +21,7 @@ import { roleInputOf } from '../../common/replication/role-input.ts';
 import { declinedOrder, inquiriesIn, ordersIn } from '../../common/replication/switchover.ts';
 import { defaultsOf, type Observed } from '../observed.ts';
 import type { Input } from '../options.ts';
+import { refusalToForm } from '../premises/settings.ts';
 import { publishSlots } from '../slots/report.ts';
 import { sourceIn } from './connection.ts';
 import { checkpointReport } from './desired-checkpoint.ts';
@@ -180,6 +181,7 @@ export const presentOf = (input: Input, facts: Facts, observed: Observed): Prese
       ...(server.source !== undefined && { source: server.source, streams: server.streams }),
       ...(declined !== undefined && { declined }),
       ...passive,
+      refusesToForm: refusalToForm(options),
     },
     ...(opening && { opening }),
     gtid: positions,

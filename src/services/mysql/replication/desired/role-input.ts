@@ -13,6 +13,7 @@ import type { Marker } from '../../datadir/marker.ts';
 import { dialects } from '../../dialect/index.ts';
 import { type Observed, receivedOf, type ServerState } from '../../observed.ts';
 import type { MysqlOptions } from '../../options.ts';
+import { refusalToForm } from '../../premises/variables.ts';
 import { gtidsOf, originOfData, reportOf, type Seen } from '../durability.ts';
 import { declinedBy } from '../election.ts';
 import { publishPassive } from '../passive.ts';
@@ -115,6 +116,7 @@ export const presentOf = (input: Input, facts: Facts, observed: Observed): Prese
     local: {
       ...localOf(server, marker, start),
       ...publishPassive(input, facts, server),
+      refusesToForm: refusalToForm(input.options),
       ...(declined === undefined ? {} : { declined }),
     },
     ...(opening === undefined ? {} : { opening }),

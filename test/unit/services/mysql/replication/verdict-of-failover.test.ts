@@ -60,7 +60,7 @@ describe('the verdict', () => {
       { ...unproved, lacks: '0-2-10' },
       /^ {2}verdict: up to these transactions may be lost: 0-2-10; i-2 did not/,
     ],
-    [unproved, /is not known; i-2 did not always wait .*, and i-2 has not reported its transactions$/],
+    [unproved, /is not known; i-2 did not always wait .*, and i-2 has not reported its transactions yet$/],
     [{ kind: 'unproved', why: 'given-up' } as const, /is not known; an operator promoted/],
     [undefined, /is not known; the agent that activated this epoch was too old to record the handover/],
   ])('follows from the handover %j', (handover, line) => {

@@ -1,0 +1,31 @@
+/** Collects what a successor records about premises (the premise rule in docs/internals/protocol.md). Pure. */
+import { newestVoters } from '../../cluster/voters/listed.ts';
+import { forRecord, type RecordedPremise } from '../../model/premise.ts';
+import { lastKnown } from '../../model/reading.ts';
+import type { ClaimEntry, HandoverPremises } from '../../model/roles.ts';
+import type { RoleInput } from '../role/types.ts';
+import { publishedBy } from '../role/voters.ts';
+import { premisesReport, whyDiffers } from './report.ts';
+
+/** Any voter counts, because the successor may have fetched from it. */
+const ofReplicas = (input: RoleInput): readonly RecordedPremise[] => {
+  const record = lastKnown(input.roles)?.value;
+  return ((record && newestVoters(record))?.members ?? []).flatMap(({ instance }) =>
+    premisesReport.decode(publishedBy(input, instance)).brokenPremises.map((one) => ({ ...one, instance })),
+  );
+};
+
+/** `opened`: the old primary's epoch. */
+export const premisesAtHandover = (input: RoleInput, { epoch, holder }: ClaimEntry): HandoverPremises => {
+  const { primaryPremises } = premisesReport.decode(input.local.published);
+  const ofPrimary = primaryPremises?.epoch === epoch ? primaryPremises.broken : [];
+  const difference = whyDiffers(input.local.published);
+  const broken = forRecord([
+    ...ofPrimary.map((one) => ({ ...one, instance: holder.instance })),
+    ...(difference === undefined
+      ? []
+      : [{ name: 'differing-data', instance: input.self.instance, because: difference }]),
+    ...ofReplicas(input),
+  ]);
+  return { ...(broken.length > 0 && { broken }), ...(primaryPremises?.cancels && { cancelsSeen: true }) };
+};

@@ -1,0 +1,80 @@
+/** The premises of MariaDB and MySQL (docs/premises.md). */
+import { newestVoters } from '../../../cluster/voters/listed.ts';
+import { freshServer } from '../../../failover/role/server-report.ts';
+import { shellWord } from '../../../lib/shell.ts';
+import type { Facts } from '../../../model/facts.ts';
+import type { BrokenPremise } from '../../../model/premise.ts';
+import { lastKnown } from '../../../model/reading.ts';
+import type { ClaimEntry } from '../../../model/roles.ts';
+import type { PremiseWatch } from '../../common/premises/index.ts';
+import { someOf } from '../../common/premises/names.ts';
+import { qualified } from '../contents/names.ts';
+import { dialects } from '../dialect/index.ts';
+import type { Observed } from '../observed.ts';
+import type { MysqlOptions } from '../options.ts';
+import { replicationUsers } from '../replication/desired/in-sync.ts';
+import { type OtherVoter, outsideAcknowledger } from './acknowledgers.ts';
+import { type Answers, readPremises } from './observe.ts';
+import { brokenBySettings, brokenByVariables } from './variables.ts';
+
+const otherVoters = (
+  service: string,
+  { roles, peers }: Facts,
+  { holder }: ClaimEntry,
+): readonly OtherVoter[] => {
+  const record = lastKnown(roles)?.value;
+  return ((record && newestVoters(record))?.members ?? [])
+    .filter(({ instance }) => instance !== holder.instance)
+    .map(({ instance, address }) => {
+      const { durability, inSync } = freshServer({ peers, service }, instance);
+      return { address, acknowledges: durability?.acknowledges, isMute: inSync?.mute === true };
+    });
+};
+
+/** The scan of the tables names these first. */
+const memoryTables = ({ contents }: Observed): readonly BrokenPremise[] => {
+  const names = (contents?.tables?.nonTransactional.first ?? [])
+    .filter(({ engine }) => engine.toUpperCase() === 'MEMORY')
+    .map(qualified);
+  if (names.length === 0) return [];
+  const statements = names.map((name) => `ALTER TABLE ${name} ENGINE=InnoDB ROW_FORMAT=DYNAMIC`);
+  return [
+    {
+      name: 'volatile-tables',
+      because: `a restart of any server empties its MEMORY tables (${someOf(names)})`,
+      remedy: `agent sql -e ${shellWord(statements.join('; '))}`,
+    },
+  ];
+};
+
+export const mysqlPremises: PremiseWatch<MysqlOptions, Observed, Answers> = {
+  read: async ({ options }, _base, { sql }, { dialect, server, unit }, ctx) => {
+    if (server.kind === 'unknown') return undefined;
+    const { version, readOnly } = server.value;
+    const start = lastKnown(unit)?.value.invocation ?? '';
+    return readPremises(
+      sql,
+      { dialect: dialects[dialect], socket: options.socket, version, readOnly, start },
+      ctx,
+    );
+  },
+  examine: ({ service, options }, facts, { observed, answers }, part) => {
+    const { dialect } = observed;
+    const byVariables = brokenByVariables(answers.variables, part.kind, { service, options }, dialect);
+    const server = lastKnown(observed.server)?.value;
+    if (part.kind === 'replica' || server === undefined) return { broken: byVariables };
+    const broken = [...byVariables, ...memoryTables(observed)];
+    if (part.claim.lossless === undefined) return { broken };
+    const cluster = {
+      voters: otherVoters(service, facts, part.claim),
+      users: replicationUsers(facts, server),
+    };
+    const outsider = outsideAcknowledger(answers.senders, cluster, dialect, part.before);
+    return {
+      broken: [...outsider, ...broken],
+      cancels: dialect === 'mariadb' && (server.semiSync?.unacknowledged ?? 0) > 0,
+    };
+  },
+  configured: brokenBySettings,
+  isComparable: true,
+};

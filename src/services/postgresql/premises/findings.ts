@@ -1,0 +1,96 @@
+/** The premises that the clients of a PostgreSQL primary can break, each with the statement that ends it. Pure. */
+import { identifier } from '../../../lib/postgresql-quote.ts';
+import { shellWord } from '../../../lib/shell.ts';
+import type { BrokenPremise } from '../../../model/premise.ts';
+import type { Voter } from '../../../model/roles.ts';
+import { mostNamed, someOf } from '../../common/premises/names.ts';
+import { standbyName } from '../cluster/connection.ts';
+import type { Answers } from './observe.ts';
+
+/** psql takes a bare name with an equals sign for a whole connection string. */
+const databaseOption = (database: string): string =>
+  shellWord(
+    `--dbname=${/^\w+$/.test(database) ? database : `dbname='${database.replaceAll(/['\\]/g, '\\$&')}'`}`,
+  );
+
+const agentSql = (statements: readonly string[], database?: string): string =>
+  `agent sql -e ${shellWord(statements.join('; '))}${database === undefined ? '' : ` -- ${databaseOption(database)}`}`;
+
+/** Only a voter's name is admitted, so such a standby was made from a member, with its `primary_conninfo`. */
+export const outsideStandbys = (
+  { standbys }: Answers,
+  voters: readonly Voter[],
+): readonly BrokenPremise[] => {
+  const isVoter = ({ name, address }: Answers['standbys'][number]): boolean =>
+    voters.some((voter) => standbyName(voter.instance) === name.toLowerCase() && voter.address === address);
+  // If no voter is seen at its address, the network may translate them. Then only a name from two places shows it.
+  const isShared = (one: Answers['standbys'][number]): boolean =>
+    standbys.some(({ name, address }) => name === one.name && address !== one.address);
+  const others = standbys.filter((one) => (standbys.some(isVoter) ? !isVoter(one) : isShared(one)));
+  if (others.length === 0) return [];
+  const addresses = [...new Set(others.map(({ address }) => address ?? 'this host'))];
+  return [
+    {
+      name: 'outside-acknowledger',
+      because: `a standby that is no voter acknowledges its commits under a voter's name (${someOf(addresses)})`,
+      remedy: 'give that standby an application_name of its own in primary_conninfo, and reload it',
+      where: someOf(addresses),
+    },
+  ];
+};
+
+export const loweredCommits = ({ lowered }: Answers): readonly BrokenPremise[] => {
+  if (lowered.length === 0) return [];
+  const names = lowered.map(({ role, database }) =>
+    [
+      role === null ? 'all roles' : `role ${role}`,
+      ...(database === null ? [] : [`database ${database}`]),
+    ].join(' in '),
+  );
+  const statements = lowered.slice(0, mostNamed).map(({ role, database }) => {
+    const scope = database === null ? '' : ` IN DATABASE ${identifier(database)}`;
+    return `ALTER ROLE ${role === null ? 'ALL' : identifier(role)}${scope} RESET synchronous_commit`;
+  });
+  return [
+    {
+      name: 'commits-without-wait',
+      because: `synchronous_commit is lowered for ${someOf(names)}, whose commits wait for no replica's disk`,
+      remedy: `${agentSql(statements)} # sessions keep the old value until they reconnect`,
+    },
+  ];
+};
+
+/** The worker tells its publisher to forget what it has committed here. By default that commit waits for nothing. */
+export const hastySubscriptions = ({ subscriptions }: Answers): readonly BrokenPremise[] => {
+  if (subscriptions.length === 0) return [];
+  const names = subscriptions.map(({ name, database }) => `${name} in ${database}`);
+  const commands = subscriptions
+    .slice(0, mostNamed)
+    .map(({ name, database }) =>
+      agentSql([`ALTER SUBSCRIPTION ${identifier(name)} SET (synchronous_commit = on)`], database),
+    );
+  return [
+    {
+      name: 'subscriptions-without-wait',
+      because: `a subscription confirms rows to its publisher before a replica has them (${someOf(names)})`,
+      remedy: commands.join(' && '),
+    },
+  ];
+};
+
+export const unloggedTables = ({ unlogged }: Answers): readonly BrokenPremise[] => {
+  const [first] = unlogged;
+  if (first === undefined) return [];
+  const names = unlogged.flatMap(({ database, names }) => names.map((name) => `${name} in ${database}`));
+  const count = unlogged.reduce((sum, { count }) => sum + count, 0);
+  return [
+    {
+      name: 'volatile-tables',
+      because: `no replica has the rows of its unlogged tables (${someOf(names, count)})`,
+      remedy: agentSql(
+        first.names.map((name) => `ALTER TABLE ${name} SET LOGGED`),
+        first.database,
+      ),
+    },
+  ];
+};

@@ -1,0 +1,42 @@
+/** The premises of a PostgreSQL cluster (docs/premises.md). */
+import { newestVoters } from '../../../cluster/voters/listed.ts';
+import { lastKnown } from '../../../model/reading.ts';
+import type { PremiseWatch } from '../../common/premises/index.ts';
+import { hasFoundCancels } from '../cluster/cancelled-commits.ts';
+import { serverOf } from '../cluster/reports.ts';
+import type { Observed } from '../observed.ts';
+import type { PostgresqlOptions } from '../options.ts';
+import { hastySubscriptions, loweredCommits, outsideStandbys, unloggedTables } from './findings.ts';
+import { type Answers, readPremises } from './observe.ts';
+import { brokenByHiding, brokenBySettings } from './settings.ts';
+
+export const postgresqlPremises: PremiseWatch<
+  PostgresqlOptions,
+  Observed,
+  Answers & { readonly cancels: boolean }
+> = {
+  read: async (input, { at }, { sql }, observed, ctx) =>
+    serverOf(observed) && {
+      ...(await readPremises(sql, input, at.mono, ctx)),
+      cancels: hasFoundCancels(input),
+    },
+  examine: ({ options }, { roles }, { answers }, part) => {
+    const hiding = brokenByHiding(answers.hiding, options);
+    if (part.kind === 'replica') return { broken: hiding };
+    const always = [...hiding, ...unloggedTables(answers)];
+    if (part.claim.lossless === undefined) return { broken: always };
+    const record = lastKnown(roles)?.value;
+    const voters = (record && newestVoters(record))?.members ?? [];
+    return {
+      broken: [
+        ...outsideStandbys(answers, voters),
+        ...loweredCommits(answers),
+        ...hastySubscriptions(answers),
+        ...always,
+      ],
+      cancels: answers.cancels,
+    };
+  },
+  configured: brokenBySettings,
+  isComparable: false,
+};
