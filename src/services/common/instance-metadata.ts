@@ -7,7 +7,7 @@ import { serviceReport } from '../../cluster/reports/service.ts';
 import type { Profile, ProfileInput } from '../../engine/profile/profile.ts';
 import type { Facts } from '../../model/facts.ts';
 import { denyMetadata, type MetadataDecision, metadataDropIn } from '../../model/instance-metadata.ts';
-import { hasService } from '../../model/report.ts';
+import { isUnobserved } from '../../model/report.ts';
 import type { DesiredStage, FileWant } from '../../model/want.ts';
 import { textFile } from './desired-files.ts';
 
@@ -52,12 +52,12 @@ const withDropIn = (stage: DesiredStage, decision: MetadataDecision): DesiredSta
   return at < 0 ? stage : { ...stage, wants: stage.wants.toSpliced(at, 0, dropInOf(unit, decision)) };
 };
 
-/** For a service whose record has no origin. A host that joins takes after the members that it finds. */
+/** For a service whose record has no origin. A host that joins takes after the members that have observed theirs. */
 const isNewService = (service: string, unit: string, { state, peers }: Facts, seen: Seen<object>): boolean =>
   seen.hasMetadataDropIn === true ||
   (state.loaded[unit] === undefined &&
     peers.every(
-      ({ status }) => !hasService(status, service) || serviceReport.anyAge(status, service).deniesMetadata,
+      ({ status }) => isUnobserved(status, service) || serviceReport.anyAge(status, service).deniesMetadata,
     ));
 
 export const withMetadataRules = <Options, Observed extends object>(
