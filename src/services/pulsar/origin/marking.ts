@@ -8,8 +8,8 @@ import type { BookkeeperOptions } from '../bookkeeper/options.ts';
 import { registryOf } from '../bookkeeper/registry.ts';
 import { readMore } from '../zookeeper/reach.ts';
 import { nameOfServer } from '../zookeeper/servers.ts';
-import { isNewPulsar } from './given.ts';
-import { newOrigin, originPath } from './origin.ts';
+import { defaultsOf, isNewPulsar } from './given.ts';
+import { originPath } from './origin.ts';
 
 export const markingOrigin = <Seen extends Observed>(
   profile: Profile<BookkeeperOptions, Seen>,
@@ -28,7 +28,7 @@ export const markingOrigin = <Seen extends Observed>(
     const [{ service, options }, { from }] = [input, seen.zookeeper];
     const stages = profile.desired(input, facts, seen);
     if (seen.originMark === undefined || from === undefined) return stages;
-    const text = JSON.stringify({ ...newOrigin(), tls: options.tls !== undefined });
+    const text = JSON.stringify({ defaults: defaultsOf(options), tls: options.tls !== undefined });
     const marking = {
       id: `${service}/command.run/mark-origin`,
       argv: zookeeperCommand(options, nameOfServer(from), ['create', originPath, text]),

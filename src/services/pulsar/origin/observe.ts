@@ -139,7 +139,12 @@ const untilServing = (whom: readonly string[]): WaitWant =>
 type Tiers = { readonly [profile: string]: boolean | undefined };
 
 /** A plain server is of no use among those of its kind that have TLS: their clients would ask it for TLS too. */
-const following = (config: AgentConfig, tiers: Tiers, obstacle: string | undefined): Finding => {
+const following = (
+  config: AgentConfig,
+  tiers: Tiers,
+  obstacle: string | undefined,
+  defaults: number | undefined,
+): Finding => {
   const isNeeded = Object.values(config.services).some((one) => takesDefault(one) && tiers[one.profile]);
   if (obstacle !== undefined && isNeeded && !isOptedOut(config))
     return refuse(
@@ -148,7 +153,7 @@ const following = (config: AgentConfig, tiers: Tiers, obstacle: string | undefin
     );
   const isPlain =
     tiers['bookkeeper'] === false || (tiers['broker'] === false && addedPorts(config).length > 0);
-  return newOrigin(obstacle ?? (isPlain ? 'the cluster that it joined had none' : undefined));
+  return newOrigin(obstacle ?? (isPlain ? 'the cluster that it joined had none' : undefined), defaults);
 };
 
 /** For a group whose option `zookeeper` names the servers. */
@@ -173,8 +178,8 @@ export const joining = async (subject: Subject, servers: readonly Server[]): Pro
   ]);
   if (isTaken === undefined || brokers === undefined) return untilServing([nameOfServer(from)]);
   const [broker] = names.map((name) => brokerIn(brokers, name));
-  if (hasEarlierHost(service, base.peers)) return newOrigin('one of its hosts began without it');
+  if (hasEarlierHost(service, base.peers)) return newOrigin('one of its hosts began without it', 1);
   const refused = isTaken ? undefined : 'ZooKeeper did not accept its certificate';
   const tiers = { bookkeeper: mark?.tls, broker: broker && broker.tlsPort !== undefined };
-  return untilSecret(subject) ?? following(config, tiers, obstacle ?? refused);
+  return untilSecret(subject) ?? following(config, tiers, obstacle ?? refused, mark?.defaults);
 };

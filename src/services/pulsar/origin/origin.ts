@@ -9,9 +9,15 @@ import type { Znodes } from '../zookeeper/znodes.ts';
 
 export const earlier: PulsarOrigin = { defaults: 0, tls: false, because: 'an earlier release formed it' };
 
-/** `obstacle`: why it cannot have TLS by default. */
-export const newOrigin = (obstacle?: string): PulsarOrigin => ({
-  defaults: 1,
+/**
+ * The generation of defaults of a cluster that forms now. 1: TLS, and shorter timeouts. 2: brokers store more gaps between
+ * acknowledgements, too many degrade the cluster, and declared grants bound those on topics.
+ */
+const currentDefaults = 2;
+
+/** `obstacle`: why it cannot have TLS by default. `defaults`: those of the cluster that a group joins. */
+export const newOrigin = (obstacle?: string, defaults = currentDefaults): PulsarOrigin => ({
+  defaults: Math.min(defaults, currentDefaults),
   tls: obstacle === undefined,
   ...(obstacle !== undefined && { because: obstacle }),
 });

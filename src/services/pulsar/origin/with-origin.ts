@@ -50,7 +50,7 @@ const decidedOrigin = (input: Input, { roles, state }: BaseFacts, settings: stri
   if (settings === undefined || !is(input, isMember)) return undefined;
   // A host that has lost its state does not give up TLS only because the record cannot be read.
   return record === undefined && is(input, takesDefault) && hasTls(postureIn(settings))
-    ? newOrigin()
+    ? newOrigin(undefined, 1)
     : earlier;
 };
 
@@ -69,7 +69,8 @@ const withDefaults = <O extends object>(input: ProfileInput<O>, origin = earlier
   if (origin.defaults === 0) return input;
   const config = origin.tls ? withDefaultTls(input.config) : input.config;
   const own = is(input, takesDefault) && tls.parse(config.services[input.service]?.options['tls']);
-  return { ...input, config, options: { ...input.options, isNew: true, ...(own && { tls: own }) } };
+  const given = { isNew: true, defaults: origin.defaults, ...(own && { tls: own }) };
+  return { ...input, config, options: { ...input.options, ...given } };
 };
 
 const deciding = (input: Input, { identity, at }: Facts, finding: Finding): readonly Want[] => {

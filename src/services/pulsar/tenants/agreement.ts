@@ -8,6 +8,7 @@ import { isUnobserved } from '../../../model/report.ts';
 import { declaredReport } from '../../common/declared/agreement.ts';
 import { type BrokerOptions, clusterOf } from '../broker/options.ts';
 import { isAt } from '../broker/verdict-messages.ts';
+import { hasStrictDefaults } from '../origin/given.ts';
 import { type Change, changesOf } from './changes.ts';
 import { namespacesOf, type Tenants } from './options.ts';
 import { policiesOf, type Stored, sorted } from './policies.ts';
@@ -42,7 +43,7 @@ export const changesWithObjections = (
   stored: Stored,
 ): readonly Change[] => {
   const { service, options } = input;
-  const changes = changesOf(options.tenants, clusterOf(input), stored);
+  const changes = changesOf(options.tenants, clusterOf(input), stored, hasStrictDefaults(options));
   if (!changes.some(({ alters }) => alters)) return changes;
   const own = versionsOf(options.tenants);
   const others = peers.map(({ instance, status }) => ({

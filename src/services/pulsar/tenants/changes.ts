@@ -17,12 +17,13 @@ import {
   tenantInfo,
   whenFull,
 } from './policies.ts';
+import { describeGrant, excessGrants, grantPath } from './topic-grants.ts';
 
 export interface Call {
   /** PUT creates, and fails on what exists. */
-  readonly method: 'PUT' | 'POST';
+  readonly method: 'PUT' | 'POST' | 'DELETE';
   readonly path: string;
-  readonly body: unknown;
+  readonly body?: unknown;
   readonly because: string;
 }
 
@@ -36,7 +37,7 @@ const changeBy = (subject: string, calls: readonly Call[]): readonly Change[] =>
   const because = calls.map((call) => call.because).join('; ');
   return calls.length === 0
     ? []
-    : [{ subject, calls, because, alters: calls.some(({ method }) => method === 'POST') }];
+    : [{ subject, calls, because, alters: calls.some(({ method }) => method !== 'PUT') }];
 };
 
 const refused = (subject: string, because: string, remedy: string): readonly Change[] => [
@@ -119,7 +120,26 @@ const corrections = (name: string, wanted: Policies, present: Policies) => {
   };
 };
 
-const namespaceChanges = (name: string, wanted: Policies, cluster: string, stored: Stored) => {
+/** The steps of a pass share one deadline. */
+const mostRevoked = 20;
+
+/** The grant on the namespace has all declared actions, so the role loses none of those. */
+const revocations = (name: string, wanted: Policies, present: Policies, isStrict: boolean): readonly Call[] =>
+  excessGrants(wanted, present)
+    .filter(({ isBarred }) => isBarred || isStrict)
+    .flatMap((grant): readonly Call[] => {
+      const path = grantPath(name, grant);
+      return path === undefined ? [] : [{ method: 'DELETE', path, because: describeGrant(grant) }];
+    })
+    .slice(0, mostRevoked);
+
+const namespaceChanges = (
+  name: string,
+  wanted: Policies,
+  cluster: string,
+  stored: Stored,
+  isStrict: boolean,
+) => {
   const subject = `namespace/${name}`;
   if (!stored.has(name)) {
     // In one call, so that no message arrives before the retention.
@@ -136,14 +156,16 @@ const namespaceChanges = (name: string, wanted: Policies, cluster: string, store
       `take it out of tenants, or finish that: pulsar-admin namespaces delete ${name}`,
     );
   const { grants, ttl, retention, size, age } = corrections(name, wanted, present);
+  // They go last: Pulsar refuses to revoke a grant on a topic that does not exist.
+  const revoked = revocations(name, wanted, present, isStrict);
   const before = present.backlog_quota_map?.destination_storage;
   const quota = wanted.backlog_quota_map?.destination_storage ?? before;
   const kept = wanted.retention_policies ?? present.retention_policies;
   // Pulsar checks each of the two against what the other is at that moment.
   const limits = fits(before, kept) ? [...retention, ...size] : [...size, ...retention];
   if (limits.length === 0 || !quota || !kept || fits(quota, kept))
-    return changeBy(subject, [...grants, ...ttl, ...limits, ...age]);
-  const others = changeBy(subject, [...grants, ...ttl, ...age]);
+    return changeBy(subject, [...grants, ...ttl, ...limits, ...age, ...revoked]);
+  const others = changeBy(subject, [...grants, ...ttl, ...age, ...revoked]);
   if (others.length > 0) return others;
   return refused(
     subject,
@@ -152,12 +174,18 @@ const namespaceChanges = (name: string, wanted: Policies, cluster: string, store
   );
 };
 
-export const changesOf = (tenants: Tenants, cluster: string, stored: Stored): readonly Change[] => [
+/** `isStrict`: a role with some actions loses its further ones on single topics, too. */
+export const changesOf = (
+  tenants: Tenants,
+  cluster: string,
+  stored: Stored,
+  isStrict = false,
+): readonly Change[] => [
   ...Object.entries(tenants ?? {}).flatMap(([name, given]) =>
     tenantChanges(name, given?.admins, cluster, stored),
   ),
   ...namespacesOf(tenants).flatMap(({ tenant, name, declared }) =>
-    namespaceChanges(name, policiesOf(declared), cluster, stored).map((change) =>
+    namespaceChanges(name, policiesOf(declared), cluster, stored, isStrict).map((change) =>
       stored.has(tenant) ? change : { ...change, needs: `tenant/${tenant}` },
     ),
   ),

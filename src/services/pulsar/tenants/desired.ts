@@ -23,13 +23,17 @@ const wantsOf = (service: string, admin: NonNullable<Observed['admin']>, { subje
         method,
         ...admin,
         url: `${admin.url}${path}`,
-        headers: { 'content-type': 'application/json' },
-        body: JSON.stringify(body),
+        ...(body !== undefined && {
+          headers: { 'content-type': 'application/json' },
+          body: JSON.stringify(body),
+        }),
         timeoutMs,
         // Another host was first.
         accept: method === 'PUT' ? [{ status: 409, bodyIncludes: '' }] : [],
         logged: true,
-        ...(method !== 'PUT' && { event: `${path} differed from the configuration, and was set` }),
+        ...(method !== 'PUT' && {
+          event: `${path} differed from the configuration, and was ${method === 'DELETE' ? 'revoked' : 'set'}`,
+        }),
         because,
       },
     }),

@@ -8,6 +8,8 @@ export type Stored = ReadonlyMap<string, unknown>;
 
 const names = z.array(z.string()).nullish();
 
+const grantsByRole = z.record(z.string(), names);
+
 export const tenantInfo = z.object({ adminRoles: names, allowedClusters: names });
 
 const retention = z.object({ retentionTimeInMinutes: z.number(), retentionSizeInMB: z.number() });
@@ -25,7 +27,12 @@ export const policiesSchema = z.object({
     .object({ destination_storage: quota.optional(), message_age: quota.optional() })
     .nullish(),
   message_ttl_in_seconds: z.number().nullish(),
-  auth_policies: z.object({ namespace_auth: z.record(z.string(), names).nullish() }).nullish(),
+  auth_policies: z
+    .object({
+      namespace_auth: grantsByRole.nullish(),
+      destination_auth: z.record(z.string(), grantsByRole).nullish(),
+    })
+    .nullish(),
 });
 
 export type Policies = z.output<typeof policiesSchema>;

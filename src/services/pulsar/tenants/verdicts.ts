@@ -5,9 +5,11 @@ import { type CheckVerdict, defineCheck } from '../../common/check-verdict.ts';
 import { notSeen, some, verdictOn } from '../../common/declared/verdict.ts';
 import type { Settings } from '../../common/options.ts';
 import type { BrokerOptions } from '../broker/options.ts';
+import { hasStrictDefaults } from '../origin/given.ts';
 import { changesWithObjections } from './agreement.ts';
 import { namespacesOf, systemTenants } from './options.ts';
-import { keepsNothing, policiesSchema, type Stored } from './policies.ts';
+import { keepsNothing, policiesOf, policiesSchema, type Stored } from './policies.ts';
+import { describeGrant, excessGrants } from './topic-grants.ts';
 
 export interface Found {
   /** All namespaces, and the declared tenants. Undefined if ZooKeeper does not answer. */
@@ -19,6 +21,24 @@ export interface Found {
   readonly settings: Settings;
 }
 
+/** Applications of an older cluster may rely on such grants, so they stay. */
+const keptGrants = (
+  { options }: ProfileInput<BrokerOptions>,
+  stored: Stored | undefined,
+): CheckVerdict['warning'] => {
+  const kept = namespacesOf(options.tenants)
+    .flatMap(({ name, declared }) =>
+      excessGrants(policiesOf(declared), policiesSchema.safeParse(stored?.get(name)).data ?? {}),
+    )
+    .filter(({ isBarred }) => !isBarred);
+  if (kept.length === 0 || hasStrictDefaults(options)) return undefined;
+  return {
+    kind: 'security',
+    because: `roles may do more than is declared: ${some(kept.map(describeGrant))}`,
+    remedy: 'pulsar-admin topics revoke-permission --role ROLE TOPIC # or declare the action',
+  };
+};
+
 const declaredVerdict = (
   input: ProfileInput<BrokerOptions>,
   base: BaseFacts,
@@ -28,9 +48,16 @@ const declaredVerdict = (
   return {
     ...(changes === undefined
       ? notSeen('ZooKeeper does not answer')
-      : verdictOn({ isWritable: true, changes, keyless: [], waiting: [] })),
+      : verdictOn({
+          isWritable: true,
+          changes,
+          keyless: [],
+          waiting: [],
+          warning: keptGrants(input, stored),
+        })),
     expected: 'tenants and namespaces as declared',
-    doesNotProve: 'that no topic has policies or grants of its own',
+    doesNotProve:
+      'that no topic has policies of its own, or that a role has no rights as an admin or by a wildcard',
   };
 };
 

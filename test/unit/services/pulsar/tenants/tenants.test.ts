@@ -135,3 +135,38 @@ it.each([
     ).toEqual([['pass', ...said]]);
   },
 );
+
+describe('grants on single topics', () => {
+  const { tenants } = inputOf(shop({ grants: { former: [], reader: ['consume'] } })).options;
+  const granting = (topic: string) =>
+    storing({
+      auth_policies: {
+        namespace_auth: { reader: ['consume'] },
+        destination_auth: { [topic]: { former: ['consume'], reader: ['produce'], guest: ['produce'] } },
+      },
+    });
+  const stored = granting('persistent://shop/orders/a b?');
+  const revoked = (found: Stored, isStrict: boolean) =>
+    changesOf(tenants, 'orders', found, isStrict).flatMap(({ calls }) =>
+      calls.map(({ method, path }) => `${method} ${path}`),
+    );
+  const call = (role: string) => `DELETE persistent/shop/orders/a%20b%3F/permissions/${role}`;
+
+  it('are revoked beyond what is declared, and in an older cluster only for a role without actions', () => {
+    expect(revoked(stored, true)).toEqual([call('former'), call('reader')]);
+    expect(revoked(stored, false)).toEqual([call('former')]);
+  });
+
+  it('are named in a warning where they stay', () => {
+    const input = inputOf(shop({ grants: { reader: ['consume'] } }));
+    const [verdict] = evaluateTenants(input, facts(), { stored, used: [], brokers: [], settings: {} });
+    expect(verdict).toMatchObject({
+      outcome: 'pass',
+      warning: { because: expect.stringContaining('reader has a grant of its own on') },
+    });
+  });
+
+  it.each(['persistent://shop/orders/..', 'persistent://shop/other/a'])('lead to no call for %s', (topic) => {
+    expect(revoked(granting(topic), true)).toEqual([]);
+  });
+});
