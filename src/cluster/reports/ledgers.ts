@@ -5,6 +5,8 @@ import { counted } from '../../lib/style.ts';
 import { field } from '../../model/fields.ts';
 import { declareReport } from '../../model/report.ts';
 
+const openLedgers = z.object({ ledgers: z.number(), topic: z.string().optional() });
+
 const copies = z.object({
   /** Ledgers that lack a copy, and still have one. */
   short: z.number(),
@@ -22,6 +24,10 @@ const copies = z.object({
   topics: z.array(z.string()).readonly(),
   /** Ledgers that were written with one copy. */
   single: z.number(),
+  /** Open ledgers that get several copies, and acknowledge an entry once it has one. */
+  weak: openLedgers.optional(),
+  /** Open ledgers that need every bookie that takes writes. */
+  wide: openLedgers.optional(),
   /** The instances whose copies were counted. */
   hosts: z.array(z.string()).readonly(),
 });

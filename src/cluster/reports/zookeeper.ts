@@ -1,4 +1,5 @@
 /** What an agent publishes about its ZooKeeper server. Pure. */
+import * as z from 'zod';
 import { field } from '../../model/fields.ts';
 import { declareReport } from '../../model/report.ts';
 import { serviceReport } from './service.ts';
@@ -17,3 +18,13 @@ export const zookeeperReport = declareReport('ZooKeeper', {
   late: field.flag('it accepts connections, and did not answer in time'),
   quorum: field.boolean('false if it says that it does not serve'),
 });
+
+export const zookeeperClientReport = declareReport(
+  "A bookie, broker or proxy that uses its cluster's ZooKeeper",
+  {
+    zookeepers: z
+      .array(z.string())
+      .readonly()
+      .describe('the addresses of the ZooKeeper servers that its running process surely knows'),
+  },
+);

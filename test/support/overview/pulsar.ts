@@ -10,21 +10,26 @@ export interface PulsarHost {
   /** Its ZooKeeper server does not serve. */
   readonly down?: true;
   readonly noBroker?: true;
+  /** The age of its agent's report. */
+  readonly ageMs?: number;
   readonly about?: Partial<HealthSummary>;
   /** What its services tell besides. */
   readonly told?: { readonly [service: string]: JsonObject };
 }
 
-const forcedOf = (id: string, { checks = [], down, noBroker, about, told }: PulsarHost): Forced => ({
+const forcedOf = (id: string, { checks = [], down, noBroker, ageMs, about, told }: PulsarHost): Forced => ({
   about: { hostname: `events-${id.slice(2)}`, checks, ...about },
   status: {
     cluster: 'events',
+    ...(ageMs !== undefined && { ageMs }),
     services: {
       zookeeper: {
         mode: down ? null : id === 'i-2' ? 'leader' : 'follower',
         serving: !down,
         version: '3.9.3',
         written: '1 2 3',
+        slot: Number(id.slice(2)),
+        ensemble: down ? null : '1=10.0.0.1 2=10.0.0.2 3=10.0.0.3',
         ...told?.['zookeeper'],
       },
       bookkeeper: { version: '4.17.1', ...told?.['bookkeeper'] },

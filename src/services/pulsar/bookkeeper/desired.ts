@@ -21,6 +21,7 @@ import { baseOf } from '../java/desired-defaults.ts';
 import { stageOf } from '../java/desired-stage.ts';
 import { bookieReport } from '../reports.ts';
 import { incomplete, sampleServers, serversOf } from '../zookeeper/servers.ts';
+import { untilReached } from '../zookeeper/verdict-reach.ts';
 import { ledgerViewOf } from './copies/view.ts';
 import { cookieRefusal, cookieRepairs } from './desired-cookie.ts';
 import { drainedBecause, drainWants, stayWants } from './desired-drain.ts';
@@ -168,11 +169,11 @@ const withIdentity = (input: Input, facts: Facts, observed: Observed, at: Known)
     address: self.address,
     statsProvider,
   });
-  const { nodes, problems } = observed.zookeeper;
+  const { nodes } = observed.zookeeper;
   const runs = observed.unit.kind === 'known' && observed.unit.value.active === 'active';
   if (nodes === undefined) {
     const because = 'without ZooKeeper a bookie cannot start, and a running bookie takes no new ledgers';
-    const wait = waitFor('barrier', 'a ZooKeeper server serves', problems, because);
+    const wait = untilReached(observed.zookeeper, because);
     return [...files, ...(runs ? [unitWant(seen, id, volumes, files)] : []), wait];
   }
   const registry = registryOf(nodes, id);

@@ -4,6 +4,7 @@ import type { Profile } from '../../../engine/profile/profile.ts';
 import { known, lastKnown, unknown } from '../../../model/reading.ts';
 import { crashesOf } from '../../common/verdict-start.ts';
 import { bookieReport } from '../reports.ts';
+import { asZookeeperClient } from '../zookeeper/clients.ts';
 import { launchCondition } from './copies/spare.ts';
 import { publishCopies } from './copies/view.ts';
 import { desired, render } from './desired.ts';
@@ -12,9 +13,10 @@ import { unmendableLedgers } from './doubt/desired.ts';
 import { observe } from './observe.ts';
 import { bookieOn, type Observed } from './observed.ts';
 import { type BookkeeperOptions, optionsSchema, problemsOf } from './options.ts';
+import { placesOf } from './places.ts';
 import { registryOf } from './registry.ts';
 
-export const bookkeeperProfile: Profile<BookkeeperOptions, Observed> = {
+const profile: Profile<BookkeeperOptions, Observed> = {
   name: 'bookkeeper',
   summary: "BookKeeper, of Pulsar's distribution or its own: a bookie that keeps its identity with its data",
   options: optionsSchema,
@@ -56,3 +58,5 @@ export const bookkeeperProfile: Profile<BookkeeperOptions, Observed> = {
         : known(registryOf(nodes).recovers, at),
   },
 };
+
+export const bookkeeperProfile = asZookeeperClient(profile, (options) => placesOf(options).config);

@@ -7,10 +7,11 @@ import { lastKnown } from '../../../model/reading.ts';
 import type { Secret } from '../../../model/secret.ts';
 import type { CheckVerdict } from '../../common/check-verdict.ts';
 import type { Znodes } from '../zookeeper/znodes.ts';
+import type { Gaps } from './acknowledgements.ts';
 import { brokerIn, brokersPath, type Observed, registeredAt } from './observed.ts';
 import { producerProbe } from './quotas.ts';
 import type { Admin } from './stuck-topics.ts';
-import { type Survey, type Surveyed, Surveyor, survey } from './survey.ts';
+import { type Survey, type Surveyed, Surveyor, type SurveyPart, survey } from './survey.ts';
 import { agentToken, deniedBecause } from './token.ts';
 import { evaluateQuotas, evaluateTopics, type Hindrances } from './verdict-topics.ts';
 
@@ -48,7 +49,8 @@ export const adminOf = (
     );
     const head = answer.kind === 'answer' ? /^HTTP\/1\.\d (\d{3}).*?\r\n\r\n/s.exec(answer.text) : null;
     if (head === null) throw faultOf(answer);
-    return { status: Number(head[1]), body: head.input.slice(head[0].length) };
+    const location = /^location: *(\S+)/im.exec(head[0])?.[1];
+    return { status: Number(head[1]), body: head.input.slice(head[0].length), ...(location && { location }) };
   };
 };
 
@@ -79,7 +81,7 @@ export const evaluateSurveys = (
   surveys: Surveys | undefined,
   hindrances: Hindrances,
 ): readonly CheckVerdict[] => {
-  const of = (part: keyof Survey) => surveys && new Map(surveys.map(([name, one]) => [name, one[part]]));
+  const of = (part: SurveyPart) => surveys && new Map(surveys.map(([name, one]) => [name, one[part]]));
   return [evaluateTopics(of('topics'), hindrances), evaluateQuotas(of('quotas'), hindrances)];
 };
 
@@ -93,13 +95,12 @@ const surveyor = new Surveyor();
 export const checkOwnTopics = async (
   asking: Asking,
   { zookeeper: { nodes }, unit }: Observed,
-): Promise<readonly CheckVerdict[]> => {
+): Promise<{ readonly verdicts: readonly CheckVerdict[]; readonly gaps?: Gaps | undefined }> => {
   // An observation has the registration of its own broker only.
   const name = nodes?.children[brokersPath]?.find((one) => brokerIn(nodes, one) !== undefined);
-  if (name === undefined) return [];
+  if (name === undefined) return { verdicts: [] };
   const start = lastKnown(unit)?.value.invocation ?? '';
   const found = await surveyor.take({ name, start }, surveyed(asking, nodes, name), asking.base.at);
-  return evaluateSurveys([[name, found]], { denied: deniedBecause(asking.base) }).filter(
-    ({ outcome }) => outcome !== 'unknown',
-  );
+  const verdicts = evaluateSurveys([[name, found]], { denied: deniedBecause(asking.base) });
+  return { verdicts: verdicts.filter(({ outcome }) => outcome !== 'unknown'), gaps: found.gaps };
 };

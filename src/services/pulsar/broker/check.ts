@@ -12,11 +12,15 @@ import { processStartVerdict } from '../../common/verdict-start.ts';
 import { versionsVerdict } from '../../common/versions.ts';
 import { type Stored, storeCanaries } from '../bookkeeper/canary.ts';
 import { checkSettings } from '../java/settings.ts';
+import { hasStrictDefaults } from '../origin/given.ts';
 import { checkTenants } from '../tenants/check.ts';
 import { readMore } from '../zookeeper/reach.ts';
 import { evaluateZookeeper } from '../zookeeper/verdict-reach.ts';
+import { evaluateAcknowledgements, gapsPremise, worstGaps } from './acknowledgements.ts';
+import { keepPremises } from './announcing.ts';
 import { messageCanary } from './canary.ts';
 import { canaryTopics } from './canary-topics.ts';
+import { checkExpiry } from './check-expiry.ts';
 import { checkOwners } from './check-owners.ts';
 import { checkOwnTopics, evaluateSurveys, surveyAll } from './check-topics.ts';
 import { ensemblesIn, listNamespaces } from './namespaces.ts';
@@ -24,6 +28,7 @@ import { observeBroker, ownCanary } from './observe.ts';
 import { brokerIn, brokerPath, metadataOf, type Observed } from './observed.ts';
 import { type BrokerOptions, clusterOf } from './options.ts';
 import { keysIn, placesOf, unitName } from './places.ts';
+import { configuredPremises } from './premises.ts';
 import { agentToken, byOwnToken, deniedBecause } from './token.ts';
 import { type AskedBroker, answersOf, brokerHosts, evaluateMessages } from './verdict-messages.ts';
 import {
@@ -69,7 +74,13 @@ const readNamespaces = async (
   const read = readMore(lines, zookeeper, ctx);
   const namespaces = await listNamespaces(read, zookeeper.nodes);
   const { stored, verdicts } = await checkTenants(input, base, { read, files }, { zookeeper, namespaces });
-  return { orphaned: namespaces?.orphaned, ensembles: stored && ensemblesIn(stored), tenants: verdicts };
+  return {
+    orphaned: namespaces?.orphaned,
+    inUse: namespaces?.used.filter((name) => !namespaces.orphaned.includes(name)),
+    policies: stored,
+    ensembles: stored && ensemblesIn(stored),
+    tenants: verdicts,
+  };
 };
 
 const repeater = new CanaryRepeater();
@@ -105,22 +116,32 @@ export const check: Check<BrokerOptions> = (input, base, ports, ctx) =>
   timed(input.service, async () => {
     const observed = await observeBroker(input, base, ports, ctx);
     // Reading the jar takes this process's time, so it is done while the broker works.
-    const [canary, { orphaned, ensembles, tenants }, settings, topics, owners] = await Promise.all([
-      repeater.ask(base.host.machineId, ports.lines, (lines) =>
-        ownCanary(input, base, observed, { ...ports, lines }, ctx),
-      ),
-      readNamespaces(input, base, observed, ports, ctx),
-      checkSettings(ports.files, placesOf(input.options), keysIn, input.options.settings),
-      checkOwnTopics({ base, lines: ports.lines, ctx }, observed),
-      checkOwners(input.service, { base, lines: ports.lines, ctx }, observed),
-    ]);
+    const [canary, { orphaned, inUse, policies, ensembles, tenants }, settings, topics, owners] =
+      await Promise.all([
+        repeater.ask(base.host.machineId, ports.lines, (lines) =>
+          ownCanary(input, base, observed, { ...ports, lines }, ctx),
+        ),
+        readNamespaces(input, base, observed, ports, ctx),
+        checkSettings(ports.files, placesOf(input.options), keysIn, input.options.settings),
+        checkOwnTopics({ base, lines: ports.lines, ctx }, observed),
+        checkOwners(input.service, { base, lines: ports.lines, ctx }, observed),
+      ]);
     const isHeldUp = canary.kind === 'hangs' || canary.kind === 'refused';
     const stored = isHeldUp ? await tryBookies(input, base, observed, ports, ctx) : undefined;
+    const gaps = gapsPremise(topics.gaps);
+    // What ZooKeeper did not answer is not mended.
+    if (policies !== undefined)
+      keepPremises(base, [
+        ...configuredPremises(input.options, policies),
+        ...(gaps === undefined ? [] : [gaps]),
+      ]);
     return [
       ...evaluateAll(input, base, observed, canary, stored, orphaned),
       evaluateEnsembles(dependenciesOf(input, observed, new Map()), ensembles),
       // On a broker that is slow or held up, any topic looks stuck.
-      ...(isHeldUp || canary.delay !== undefined ? [] : topics),
+      ...(isHeldUp || canary.delay !== undefined ? [] : topics.verdicts),
+      ...evaluateAcknowledgements(topics.gaps, hasStrictDefaults(input.options)),
+      ...checkExpiry(input, base, ports.lines, observed, inUse),
       ...owners,
       ...settings,
       ...tenants,
@@ -164,6 +185,10 @@ export const cluster: Check<BrokerOptions> = (input, base, ports, ctx) =>
       evaluateEnsembles(dependencies, ensembles),
       orSlow(evaluateMessages(dependencies.metadata && brokers, hosts, hindrances), hangs),
       ...evaluateSurveys(dependencies.metadata && topics, hindrances),
+      ...evaluateAcknowledgements(
+        worstGaps(topics.map(([, { gaps }]) => gaps)),
+        hasStrictDefaults(input.options),
+      ),
       ...tenants,
       versionsOf(input, base, observed),
     ];

@@ -8,7 +8,8 @@ import type { Settings } from '../../common/options.ts';
 import { waitFor } from '../../common/wants.ts';
 import type { Base } from '../java/desired-defaults.ts';
 import { frameFor, usualMessageBytes } from '../java/message-size.ts';
-import { isNewPulsar } from '../origin/given.ts';
+import { hasStrictDefaults, isNewPulsar } from '../origin/given.ts';
+import { gapsSetting, safeGaps } from './acknowledgements.ts';
 import type { Observed } from './observed.ts';
 import type { BrokerOptions } from './options.ts';
 
@@ -34,8 +35,10 @@ const deadHostTimeouts = {
 /** Each connection builds a TLS context of its own, and the first write to a bookie waits for them. Pulsar's default is 16. */
 const connectionsPerBookie = { bookkeeperNumberOfChannelsPerBookie: 4 };
 
-export const newClusterSettings = (options: BrokerOptions): Settings =>
-  isNewPulsar(options) ? { ...deadHostTimeouts, ...connectionsPerBookie } : {};
+export const newClusterSettings = (options: BrokerOptions): Settings => ({
+  ...(isNewPulsar(options) && { ...deadHostTimeouts, ...connectionsPerBookie }),
+  ...(hasStrictDefaults(options) && { [gapsSetting]: safeGaps }),
+});
 
 export const messageBytesIn = (settings: Settings | undefined): number =>
   Number(settings?.['maxMessageSize'] ?? usualMessageBytes);

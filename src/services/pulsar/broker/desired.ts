@@ -17,6 +17,8 @@ import { baseOf } from '../java/desired-defaults.ts';
 import { stageOf } from '../java/desired-stage.ts';
 import { givenIn } from '../security/given.ts';
 import { incomplete, type Server, sampleServers, serversOf } from '../zookeeper/servers.ts';
+import { untilReached } from '../zookeeper/verdict-reach.ts';
+import { announceRedelivery } from './announcing.ts';
 import { canaryNamespace, canaryPolicies, lacksCanaryNamespace } from './canary-topics.ts';
 import { initialiseCommand, renderFiles } from './desired-files.ts';
 import { mendingStages } from './desired-mending.ts';
@@ -180,7 +182,11 @@ const wantsOf = (input: Input, facts: Facts, observed: Observed): readonly Want[
   const runs = observed.unit.kind === 'known' && observed.unit.value.active === 'active';
   const hasFailed = hasFailedCanary(input, facts, observed) || needsRollback(input.service, facts, observed);
   const rule = restartRule(options, metadata, hasFailed);
-  const wanted = runningUnit(unitName, files, rule, 'the broker');
+  const beforeRestart = announceRedelivery(input.service, facts, observed.premises, 'the broker restarts');
+  const wanted = {
+    ...runningUnit(unitName, files, rule, 'the broker'),
+    ...(beforeRestart.length > 0 && { beforeRestart }),
+  };
   const withdrawn = whileWithdrawn(wanted, input.service, facts, observed);
   if (withdrawn !== undefined) return [...ground, ...withdrawn];
   const unit = restartWhenHung(wanted, hangIn(input, facts, observed), facts);
@@ -188,7 +194,7 @@ const wantsOf = (input: Input, facts: Facts, observed: Observed): readonly Want[
   if (metadata === undefined) {
     const because =
       'without ZooKeeper a broker cannot start, and a running broker serves only the topics it has loaded';
-    return [...base, waitFor('barrier', 'a ZooKeeper server serves', observed.zookeeper.problems, because)];
+    return [...base, untilReached(observed.zookeeper, because)];
   }
   const before = beforeStart(input, facts, self, servers, metadata);
   if (before.length > 0) return [...base, ...before];

@@ -3,13 +3,16 @@
 import { serviceReport } from '../../../cluster/reports/service.ts';
 import type { Profile } from '../../../engine/profile/profile.ts';
 import { crashesOf } from '../../common/verdict-start.ts';
+import { asZookeeperClient } from '../zookeeper/clients.ts';
+import { publishPremises } from './announcing.ts';
 import { desired, render } from './desired.ts';
 import { brokerReport } from './desired-mending.ts';
 import { observe } from './observe.ts';
 import type { Observed } from './observed.ts';
 import { type BrokerOptions, optionsSchema, portsOf, problemsOf } from './options.ts';
+import { placesOf } from './places.ts';
 
-export const brokerProfile: Profile<BrokerOptions, Observed> = {
+const profile: Profile<BrokerOptions, Observed> = {
   name: 'broker',
   summary: 'a Pulsar broker, once its metadata and enough bookies are there',
   options: optionsSchema,
@@ -18,9 +21,10 @@ export const brokerProfile: Profile<BrokerOptions, Observed> = {
   listens: ({ options }) => Object.values(portsOf(options)),
   observe,
   desired,
-  publish: (_input, { version, unit, lostParts = [] }) => ({
+  publish: (_input, { version, unit, lostParts = [], premises }) => ({
     ...serviceReport.write({ version: version.kind === 'known' ? version.value : null }),
     ...brokerReport.write({ canaryLost: lostParts.length > 0 || undefined }),
+    ...publishPremises(premises),
     ...crashesOf(unit),
   }),
   // Every host loads the profile, and only those of Pulsar need its checks.
@@ -28,3 +32,5 @@ export const brokerProfile: Profile<BrokerOptions, Observed> = {
   cluster: async (...given) => (await import('./check.ts')).cluster(...given),
   needs: { secretKeys: () => ['pulsar-client', 'pulsar-admin'] },
 };
+
+export const brokerProfile = asZookeeperClient(profile, (options) => placesOf(options).config);

@@ -12,6 +12,7 @@ import { frameFor, usualMessageBytes } from '../java/message-size.ts';
 import { librariesOf } from '../java/places.ts';
 import { type Purpose, reach } from '../zookeeper/reach.ts';
 import { serversIn, serversOf } from '../zookeeper/servers.ts';
+import { keptPremises } from './announcing.ts';
 import { messageCanary } from './canary.ts';
 import { canaryTopics } from './canary-topics.ts';
 import { messageBytesIn } from './desired-settings.ts';
@@ -118,6 +119,7 @@ export const observe = async (
     admin,
     settingsFiles,
     frames,
+    premises: keptPremises(base),
     ...(canary && { canary: byNewFiles(input, base, canary) }),
   };
 };

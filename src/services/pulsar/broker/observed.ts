@@ -1,4 +1,5 @@
 /** The result of observing this host's broker, and the metadata that the broker depends on. */
+import type { Premise } from '../../../cluster/reports/pulsar-premises.ts';
 import { isFields, parseJson, scalarText } from '../../../lib/json.ts';
 import type { Reading } from '../../../model/reading.ts';
 import type { StepOf } from '../../../model/step.ts';
@@ -28,6 +29,8 @@ export interface Observed extends ObservedServer<Listens> {
   readonly canary?: Canary;
   /** What the canary's namespace has lost; absent unless that was looked for. */
   readonly lostParts?: readonly LostPart[];
+  /** What the last check has found. */
+  readonly premises?: readonly Premise[];
   /** The canaries of the other brokers; absent unless this one refuses its own. */
   readonly others?: readonly Canary['kind'][];
 }

@@ -40,6 +40,12 @@ export const optionsSchema = z.strictObject({
   tenants: tenantsOption,
   listeners: listenersOption,
   functions: z.boolean().default(false).describe('runs the worker of Pulsar Functions inside the broker'),
+  load_idle_topics: z
+    .boolean()
+    .default(true)
+    .describe(
+      'loads topics without clients again after a restart or an unload, so that their messages expire',
+    ),
   ensemble: copies().describe('the number of bookies over which a ledger is spread'),
   write_quorum: copies().describe('the number of bookies that store a copy of each message'),
   ack_quorum: copies().describe('the number of copies that must be synced before a message is acknowledged'),

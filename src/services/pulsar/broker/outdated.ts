@@ -11,6 +11,7 @@ import { declareNote, isNoted } from '../../../model/note.ts';
 import type { DesiredStage, Want } from '../../../model/want.ts';
 import { noteStage, sideStage } from '../../common/desired-stage.ts';
 import { note } from '../../common/desired-steps.ts';
+import { announceRedelivery } from './announcing.ts';
 import { adminOf } from './check-topics.ts';
 import { brokerIn, brokersPath, metadataOf, type Observed } from './observed.ts';
 import { type BrokerOptions, clusterOf } from './options.ts';
@@ -71,8 +72,8 @@ const unloading = (stage: string, admin: NonNullable<Observed['admin']>, bundle:
 
 const stagesOf = (
   input: Input,
-  { state }: Facts,
-  { zookeeper, admin, bundles }: Seen,
+  { state, at }: Facts,
+  { zookeeper, admin, bundles, premises }: Seen,
 ): readonly DesiredStage[] => {
   const { service } = input;
   const registry = metadataOf(zookeeper, clusterOf(input))?.bookies;
@@ -88,13 +89,18 @@ const stagesOf = (
   }
   const name = `${service}/outdated-topics`;
   const left = bundles.filter((one) => one > (before.unloaded ?? '') && !isHeartbeat(one)).toSorted();
-  const wants = left.slice(0, perPass).flatMap((unloaded): readonly Want[] => [
+  const isBeginning = before.unloaded === undefined && left.length > 0;
+  const announced = isBeginning
+    ? announceRedelivery(service, { at }, premises, "the broker's topics are unloaded")
+    : [];
+  const unloads = left.slice(0, perPass).flatMap((unloaded): readonly Want[] => [
     unloading(name, admin, unloaded),
     {
       kind: 'do',
       step: note(`${name}/${unloaded}`, kept.write({ ids, outdated: true, unloaded }), because),
     },
   ]);
+  const wants = [...announced.map((step): Want => ({ kind: 'do', step })), ...unloads];
   const event = "the broker's topics were unloaded, because ledgers have moved to other bookies";
   const end: Want = {
     kind: 'do',

@@ -13,7 +13,7 @@ export type Admin = (
   method: 'GET' | 'HEAD',
   path: string,
   limits: { readonly ms: number; readonly maxBytes: number },
-) => Promise<{ readonly status: number; readonly body: string }>;
+) => Promise<{ readonly status: number; readonly body: string; readonly location?: string }>;
 
 export interface Stuck extends Suspect {
   readonly because: string;

@@ -1,7 +1,8 @@
-/** Asks a broker about the topics that it has loaded: which are stuck, and which are over a quota that blocks. */
+/** Asks a broker about the topics that it has loaded: which are stuck, over a quota that blocks, or have too many gaps. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Fields, isFields, parseJson } from '../../../lib/json.ts';
 import { messageOf } from '../../../lib/message.ts';
+import { type Gaps, readGaps } from './acknowledgements.ts';
 import { type IsBlocked, tryQuotas } from './quotas.ts';
 import {
   type Admin,
@@ -50,7 +51,11 @@ const tryPolicyTopics = (
 export interface Survey {
   readonly topics: Topics;
   readonly quotas: Topics;
+  /** Absent if the broker did not tell. */
+  readonly gaps?: Gaps | undefined;
 }
+
+export type SurveyPart = 'topics' | 'quotas';
 
 export interface Surveyed {
   /** Undefined if the broker's address is unknown. */
@@ -85,11 +90,12 @@ export const survey = async (
     if (!isFields(stats))
       return both({ kind: 'none', because: `the broker returns no statistics: HTTP ${status}` });
     const { attempts, untried } = trySuspects(admin, stats, choice, wait);
-    const [topics, quotas] = await Promise.all([
+    const [topics, quotas, gaps] = await Promise.all([
       settle({ attempts: [...attempts, ...tryPolicyTopics(admin, stats, choice)], untried }),
       settle(tryQuotas(admin, isBlocked, stats, choice)),
+      readGaps(admin, stats),
     ]);
-    return { topics, quotas };
+    return { topics, quotas, gaps };
   } catch (error) {
     return both({ kind: 'none', because: messageOf(error) });
   }
@@ -114,16 +120,20 @@ export class Surveyor {
     const kept = this.#last.get(name);
     const last = kept?.start === start ? kept : undefined;
     if (last !== undefined && mono - last.mono < keptMs) return last.survey;
-    const findings = (part: keyof Survey): readonly string[] => {
+    const findings = (part: SurveyPart): readonly string[] => {
       const before = last?.survey[part];
       return before?.kind === 'asked' ? before.stuck.map(({ topic }) => topic) : [];
     };
     const fresh = await survey(broker, { seed: wall, again: [...findings('topics'), ...findings('quotas')] });
-    const newest = (part: keyof Survey): Topics =>
+    const newest = (part: SurveyPart): Topics =>
       last !== undefined && fresh[part].kind === 'none' && findings(part).length > 0
         ? last.survey[part]
         : fresh[part];
-    const merged = { topics: newest('topics'), quotas: newest('quotas') };
+    const merged = {
+      topics: newest('topics'),
+      quotas: newest('quotas'),
+      gaps: fresh.gaps ?? last?.survey.gaps,
+    };
     this.#last.set(name, { start, mono, survey: merged });
     return merged;
   }

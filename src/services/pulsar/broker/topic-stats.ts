@@ -40,6 +40,26 @@ const topicsIn = (stats: Fields): readonly (readonly [string, Fields])[] =>
 export const suspectsIn = (stats: Fields): readonly Suspect[] =>
   topicsIn(stats).flatMap(([topic, value]) => suspectsOf(topic, value));
 
+export const loadedIn = (stats: Fields): readonly string[] => topicsIn(stats).map(([topic]) => topic);
+
+/** A subscription whose acknowledged messages have unacknowledged ones between them. */
+export interface Gapped {
+  readonly topic: string;
+  readonly subscription: string;
+  readonly gaps: number;
+}
+
+/** Those with the most gaps first. */
+export const gapsIn = (stats: Fields): readonly Gapped[] =>
+  topicsIn(stats)
+    .flatMap(([topic, { subscriptions }]) =>
+      Object.entries(fieldsOf(subscriptions)).flatMap(([subscription, value]) => {
+        const gaps = fieldsOf(value)['totalNonContiguousDeletedMessagesRange'];
+        return isPositive(gaps) ? [{ topic, subscription, gaps: Number(gaps) }] : [];
+      }),
+    )
+    .toSorted((a, b) => b.gaps - a.gaps);
+
 export const namespaceOf = (topic: string): string => topic.split('/').slice(2, 4).join('/');
 
 /** A broker reads this topic to its end before it loads any other of the namespace. */

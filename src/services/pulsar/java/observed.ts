@@ -12,6 +12,8 @@ export interface ObservedServer<L> {
   readonly listens: L;
   /** The ZooKeeper servers in the configuration file that was written last. */
   readonly written: readonly Server[];
+  /** The addresses of this cluster's ZooKeeper servers that the running process surely knows. Absent in a check. */
+  readonly zookeepers?: readonly string[];
   /** Absent in a check. */
   readonly settingsFiles?: Reading<SettingsFiles>;
 }

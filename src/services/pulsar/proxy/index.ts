@@ -3,11 +3,13 @@ import { serviceReport } from '../../../cluster/reports/service.ts';
 import type { Profile } from '../../../engine/profile/profile.ts';
 import { portsOf } from '../broker/options.ts';
 import { proxyReport } from '../reports.ts';
+import { asZookeeperClient } from '../zookeeper/clients.ts';
 import { desired, render } from './desired.ts';
 import { type Observed, openPortsOf } from './observed.ts';
 import { optionsSchema, type ProxyOptions, problemsOf } from './options.ts';
+import { placesOf } from './places.ts';
 
-export const pulsarProxyProfile: Profile<ProxyOptions, Observed> = {
+const profile: Profile<ProxyOptions, Observed> = {
   name: 'pulsar-proxy',
   summary: "Pulsar's proxy, for clients that cannot reach the brokers",
   options: optionsSchema,
@@ -29,3 +31,5 @@ export const pulsarProxyProfile: Profile<ProxyOptions, Observed> = {
   cluster: async (...given) => (await import('./check.ts')).cluster(...given),
   needs: { secretKeys: () => ['pulsar-client', 'pulsar-admin'] },
 };
+
+export const pulsarProxyProfile = asZookeeperClient(profile, (options) => placesOf(options).config);

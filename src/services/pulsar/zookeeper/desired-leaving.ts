@@ -12,7 +12,7 @@ import { lastKnown } from '../../../model/reading.ts';
 import type { DesiredStage, Want } from '../../../model/want.ts';
 import { sideStage } from '../../common/desired-stage.ts';
 import { create, waitFor } from '../../common/desired-steps.ts';
-import { whyStillNeeded } from './desired-unit.ts';
+import { whyClientsNeed, whyStillNeeded } from './desired-unit.ts';
 import { inQuorum } from './in-force.ts';
 import { type Ensemble, nameOfHolder, wantedEnsemble } from './members.ts';
 import type { Observed } from './observed.ts';
@@ -58,6 +58,8 @@ const leavingWants = (service: string, facts: Facts, observed: Observed): readon
   if (problem !== undefined) return wait(['the other servers'], problem);
   // This server is not serving, so no other can be relying on it.
   if (observed.srvr.kind === 'refused' || observed.srvr.kind === 'not-serving') return [];
+  const need = whyClientsNeed(facts, ensemble, self.instance, self.instance);
+  if (need !== undefined) return wait(['its clients'], need);
   const old = behind(ensemble, self.instance);
   return old.length > 0 ? wait(old, 'they run with an older ensemble') : turn(service, facts, self);
 };

@@ -7,6 +7,7 @@ import type { SlotEntry } from '../../../model/roles.ts';
 import type { FileWant, UnitWant, Want } from '../../../model/want.ts';
 import { runningUnit } from '../../common/desired-stage.ts';
 import { note, waitFor } from '../../common/desired-steps.ts';
+import { dependentsOf } from './clients.ts';
 import { isStray } from './in-force.ts';
 import {
   type Ensemble,
@@ -22,11 +23,14 @@ import { repairMark, unitName } from './places.ts';
 const leads = ({ srvr }: Observed): boolean => srvr.kind === 'said' && srvr.value.mode === 'leader';
 
 /**
- * The other instances that still need a restart: they run with an older ensemble, or their agent asks for one. The latter get no
- * turn before an urgent restart.
+ * The other instances that may still need a restart: they run with an older ensemble or do not tell theirs, or their agent asks for
+ * one. The latter get no turn before an urgent restart.
  */
 const othersBefore = ({ peers }: Facts, ensemble: Ensemble, isUrgent: boolean): readonly string[] => {
-  const older = outdatedIn(ensemble).map(({ instance }) => instance);
+  const untold = ensemble.members.filter(({ report }) => report?.ensemble === undefined);
+  const older = [...outdatedIn(ensemble), ...untold.map(({ holder }) => holder)].map(
+    ({ instance }) => instance,
+  );
   const wanting = peers
     .filter((p) => !isUrgent && p.status?.governor?.wants.includes(unitName) === true)
     .map((p) => p.instance);
@@ -96,22 +100,44 @@ const whyRestartIsHarmless = (service: string, facts: Facts, observed: Observed)
     : undefined;
 };
 
+/** Why the clients cannot do without this server. `except`: an instance whose clients do not count. */
+export const whyClientsNeed = (
+  facts: Facts,
+  { members }: Ensemble,
+  server: string | undefined,
+  except?: string,
+): string | undefined => {
+  const holders = members.map(({ holder }) => holder);
+  const dependents = dependentsOf(facts, holders, server, except);
+  return dependents.length === 0
+    ? undefined
+    : `it is the only living ZooKeeper server that is known to ${dependents.join(', ')}, whose restart comes first`;
+};
+
 const restartRule = (service: string, facts: Facts, observed: Observed, ensemble: Ensemble): Rule => {
   const because = whyRestartIsHarmless(service, facts, observed);
   if (because !== undefined) return { restart: 'free', restartBecause: because };
   const problem = whyStillNeeded(facts, observed, ensemble);
   if (problem !== undefined) return { restart: 'held', restartBecause: problem };
   const self = lastKnown(facts.identity)?.value.instance;
+  const need = isServing(observed) ? whyClientsNeed(facts, ensemble, self) : undefined;
+  if (need !== undefined) return { restart: 'held', restartBecause: need };
   const isUrgent = outdatedIn(ensemble).some(({ instance }) => instance === self);
   const urgency = isUrgent && ({ urgent: true } as const);
   const before = leads(observed) ? othersBefore(facts, ensemble, isUrgent) : [];
-  return before.length === 0
-    ? {
-        restart: 'governed',
-        restartBecause: 'the servers of a quorum restart one host at a time',
-        ...urgency,
-      }
-    : { restart: 'held', restartBecause: `it leads: ${before.join(', ')} first`, ...urgency };
+  if (before.length === 0)
+    return {
+      restart: 'governed',
+      restartBecause: 'the servers of a quorum restart one host at a time',
+      ...urgency,
+    };
+  // Urgency stops ordinary restarts, and a follower may be waiting for one of those.
+  const awaitsClients = before.some((other) => whyClientsNeed(facts, ensemble, other) !== undefined);
+  return {
+    restart: 'held',
+    restartBecause: `it leads: ${before.join(', ')} first`,
+    ...(!awaitsClients && urgency),
+  };
 };
 
 type Rule = Pick<UnitWant, 'restart' | 'restartBecause' | 'urgent'>;

@@ -1,5 +1,7 @@
-/** The check of ZooKeeper as another service sees it. Pure. */
+/** ZooKeeper as another service sees it: the check, and the wait for it. Pure. */
+import type { WaitWant } from '../../../model/want.ts';
 import { type CheckVerdict, defineCheck } from '../../common/check-verdict.ts';
+import { waitFor } from '../../common/wants.ts';
 import type { Reached } from './reach.ts';
 
 /**
@@ -22,3 +24,14 @@ export const evaluateZookeeper = ({ nodes, problems, lost }: Reached): CheckVerd
     ? say('pass', 'all serve', 'each was asked for its state')
     : say('degraded', `${problems.length} not serving`, because);
 };
+
+/** `because`: what the service cannot do without ZooKeeper. A pass gives the servers little time, so silence proves nothing. */
+export const untilReached = ({ problems, lost }: Reached, because: string): WaitWant =>
+  lost === true
+    ? waitFor('barrier', 'a ZooKeeper server serves', problems, because)
+    : waitFor(
+        'barrier',
+        'ZooKeeper answers this host in time',
+        problems,
+        'its servers may be serving, and only be slow',
+      );

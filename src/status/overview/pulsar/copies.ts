@@ -14,6 +14,10 @@ export const copiesIn = (bookies: readonly PulsarServer[]): Copies | undefined =
       (a, b) => b.lost - a.lost || b.unreachable - a.unreachable || b.short - a.short || b.single - a.single,
     )[0];
 
+/** The open ledgers that any agent has counted as `weak` or `wide`. */
+export const openLedgersIn = (bookies: readonly PulsarServer[], kind: 'weak' | 'wide'): Copies['weak'] =>
+  reportsOf(bookies).flatMap(({ copies }) => copies?.[kind] ?? [])[0];
+
 /** A sentence with a trailing space, or nothing. */
 export const unreadableText = (copies: Copies | undefined): string => {
   const { lost = 0, unreachable = 0 } = copies ?? {};

@@ -1,18 +1,22 @@
 /** A Pulsar cluster, or a part of one: its quorum, its bookies, its brokers, and what one more loss would do. Pure. */
 
 import { quorumOf } from '../../../cluster/members/digest.ts';
+import { lastKnown } from '../../../model/reading.ts';
+import { isFreshStatus } from '../../../model/report.ts';
 import type { ClusterEvaluation, Host, OverviewInput, ZoneRisk } from '../input.ts';
 import { arePlaced, crowded } from '../zones.ts';
-import { copiesIn, riskToCopies, unreadableText } from './copies.ts';
+import { copiesIn, openLedgersIn, riskToCopies, unreadableText } from './copies.ts';
 import { inCausalOrder, sharedCauses } from './order.ts';
+import { premisesOf } from './premises.ts';
 import { restartsOf, rollOf } from './restarts.ts';
-import { outdatedServers } from './server-lists.ts';
+import { mayBeStranded, outdatedServers, strandedClients, untoldServers } from './server-lists.ts';
 import {
   answersLate,
   checksOf,
   hasExited,
   isBroken,
   isDelayed,
+  nouns,
   type PulsarServer,
   pulsarProfiles,
   pulsarServersOf,
@@ -112,16 +116,20 @@ const zookeeperTier = (
   const unreported = allServers.length - reachable.length + unknownHosts.all + away.filter(hasExited).length;
   const survives = enough(up, starting + late, quorumOf(size) + 1);
   const outdated = survives === false ? [] : outdatedServers(allServers).map(({ host }) => host.name);
+  const untold = survives === true ? untoldServers(allServers).map(({ host }) => host.name) : [];
   return {
     profile: 'zookeeper',
     text: `${up} of ${size} ZooKeeper servers serve${late === 0 ? '' : ` (${late} more slow)`}`,
     serves: (isUsed && up + late >= quorumOf(size)) || enough(up, unreported + late, quorumOf(size)),
-    survives: outdated.length === 0 && survives,
+    survives: outdated.length === 0 && survives && (untold.length === 0 || undefined),
     brittle:
       outdated.length === 0
         ? 'ZooKeeper would have no quorum'
         : `ZooKeeper has an old list of servers on ${outdated.join(', ')}`,
-    unreported: 'whether enough ZooKeeper servers serve',
+    unreported:
+      untold.length === 0
+        ? 'whether enough ZooKeeper servers serve'
+        : `which list of servers ZooKeeper has on ${untold.join(', ')}`,
   };
 };
 
@@ -207,6 +215,43 @@ const ledgerRedundancy = (bookies: readonly PulsarServer[]): Redundancy => {
   };
 };
 
+/** For a ZooKeeper that has a server to spare. */
+const clientRedundancy = (
+  { facts }: OverviewInput,
+  servers: readonly PulsarServer[],
+  clients: readonly PulsarServer[],
+): Redundancy => {
+  const stranded = strandedClients(servers, clients).map(
+    ({ host, profile }) => `the ${nouns[profile]} on ${host.name}`,
+  );
+  const hasMoved = lastKnown(facts.roles)?.value.slots?.some(({ epoch }) => epoch > 1) === true;
+  return {
+    survives: stranded.length === 0 && (hasMoved && clients.some(mayBeStranded) ? undefined : true),
+    brittle: `at most one living ZooKeeper server is known to ${stranded.join(', ')}`,
+    unreported: 'which ZooKeeper servers the bookies and brokers know',
+  };
+};
+
+/** For a cluster that has a bookie to spare by the policies of its namespaces. A topic may have its own. */
+const topicRedundancy = (bookies: readonly PulsarServer[]): Redundancy => {
+  const wide = openLedgersIn(bookies, 'wide');
+  return {
+    survives: wide === undefined,
+    brittle: `too few bookies would be left for ${wide?.topic ?? 'an open ledger'}`,
+    unreported: '',
+  };
+};
+
+/** What a busy or hung agent has reported may be long past. */
+const reportRedundancy = (allServers: readonly PulsarServer[]): Redundancy => {
+  const stale = allServers.filter(({ host }) => !isFreshStatus(host.status)).map(({ host }) => host.name);
+  return {
+    survives: stale.length === 0 || undefined,
+    brittle: '',
+    unreported: `the present state of ${[...new Set(stale)].join(', ')}`,
+  };
+};
+
 /** Whether a serving cluster would survive the loss of one host. */
 const lossOf = (
   tiers: readonly Redundancy[],
@@ -268,7 +313,7 @@ const zoneRisksOf = (input: OverviewInput, hosts: readonly Host[]): readonly Zon
 
 const serviceOf = (
   tiers: readonly Tier[],
-  bookies: readonly PulsarServer[],
+  others: readonly Redundancy[],
   brokers: readonly PulsarServer[],
 ): Pick<ClusterEvaluation, 'serves' | 'survives' | 'sentence' | 'problems'> => {
   const counts = tiers.map(({ text }) => text).join(', ');
@@ -282,7 +327,7 @@ const serviceOf = (
     };
   return {
     serves: true,
-    ...lossOf([...tiers, ledgerRedundancy(bookies)], `${deadOwners(brokers)}${lostParts(brokers)}${counts}`),
+    ...lossOf([...tiers, ...others], `${deadOwners(brokers)}${lostParts(brokers)}${counts}`),
   };
 };
 
@@ -304,7 +349,18 @@ export const evaluatePulsar = (input: OverviewInput, hosts: readonly Host[]): Cl
     ...(has('broker') ? [brokerTier(brokers, unknownHosts)] : []),
   ];
   const allServers = [...servers, ...bookies, ...brokers];
-  const [service, restarts] = [serviceOf(tiers, bookies, brokers), restartsOf(input, allServers)];
+  const hasSpare = (profile: string): boolean =>
+    tiers.some((tier) => tier.profile === profile && tier.survives === true);
+  const { broken, warnings } = premisesOf(bookies, brokers);
+  const others = [
+    ledgerRedundancy(bookies),
+    ...(hasSpare('zookeeper') ? [clientRedundancy(input, servers, [...bookies, ...brokers])] : []),
+    ...(hasSpare('bookkeeper') ? [topicRedundancy(bookies)] : []),
+    ...broken.map((brittle) => ({ survives: false, brittle, unreported: '' })),
+    reportRedundancy(allServers),
+  ];
+  const service = serviceOf(tiers, others, brokers);
+  const restarts = restartsOf(input, allServers);
   const copies = copiesIn(bookies);
   const lost = tiers.find(({ serves }) => serves === false)?.profile;
   return {
@@ -312,6 +368,7 @@ export const evaluatePulsar = (input: OverviewInput, hosts: readonly Host[]): Cl
     sentence: `${unreadableText(copies)}${service.sentence}${rollOf(input, allServers)}`,
     problems: [...restarts.problems, ...sharedCauses(allServers), ...service.problems],
     remarks: restarts.remarks,
+    warnings,
     rows: new Map(),
     writerless: true,
     zoneRisks: zoneRisksOf(input, hosts),

@@ -15,6 +15,7 @@ const independentChecks = [
   'versions',
   'namespaces',
   'quotas',
+  'acknowledgements',
 ];
 
 /** The cluster-wide checks, by the profile whose servers they count. */

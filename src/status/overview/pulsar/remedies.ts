@@ -23,6 +23,10 @@ const remediesOf = (profile: string): { readonly [check: string]: string } => ({
     profile === 'zookeeper'
       ? 'agent once # after you have stopped the other ZooKeeper on its port'
       : "agent once # after you have mounted this bookie's own volumes",
+  copies: 'agent status --watch # take no other host away; the agents and autorecovery restore the copies',
+  owners: 'agent status --watch # its topics move once its session in ZooKeeper has expired',
+  zones:
+    'agent status --watch # the agents record each new bookie; if it lasts, add a host in the zone that lacks one',
   bookies: awaitBookies,
   storage: awaitBookies,
   'state degraded': readOnly,
@@ -42,10 +46,22 @@ const remediesOf = (profile: string): { readonly [check: string]: string } => ({
   certificate: `supply a new certificate: see ${docPage('pulsar/security')}`,
 });
 
+const awaitBrokers =
+  'agent status --watch # it passes once each broker serves again; if it lasts, let this host reach their ports';
+
+/** The checks of these profiles go through the brokers. */
+const throughBrokers: { readonly [check: string]: string } = {
+  lookup: awaitBrokers,
+  messages: awaitBrokers,
+  web: awaitBrokers,
+  zookeeper: awaitServers,
+};
+
 export const pulsarRemedy = (
   profile: string | undefined,
   { check, outcome }: FailingCheck,
 ): string | undefined => {
+  if (profile === 'pulsar-proxy' || profile === 'pulsar-client') return throughBrokers[check];
   if (profile === undefined || !pulsarProfiles.includes(profile)) return undefined;
   const remedies = remediesOf(profile);
   return remedies[`${check} ${outcome}`] ?? remedies[check];

@@ -1,7 +1,10 @@
 /** When status says that a Pulsar cluster would survive the loss of a host. All its servers run. */
 import { expect, it } from 'vitest';
 import type { JsonObject } from '../../../../src/model/json.ts';
+import { known } from '../../../../src/model/reading.ts';
+import { slot } from '../../../support/builders/zookeeper.ts';
 import { type PulsarHost, pulsarOverview } from '../../../support/overview/pulsar.ts';
+import { inputIn, recordIn } from '../../../support/overview/states.ts';
 
 const whole = {
   short: 0,
@@ -28,6 +31,8 @@ it.each([
   [/^31 ledgers are LOST/, counts({ lost: 31 })],
   [/^1 ledger cannot be read/, counts({ unreachable: 1 })],
   [/2 ledgers were written with one copy/, counts({ single: 2 })],
+  [/2 open ledgers acknowledge messages with one copy/, counts({ weak: { ledgers: 2 } })],
+  [/too few bookies would be left for t/, counts({ wide: { ledgers: 1, topic: 't' } })],
   [/in doubt/, reports({ copies: whole, doubted: ['bookie-2'] })],
   [/may lack a copy/, reports({ copies: whole, underReplicated: true })],
   [/out of order/, counts({ hosts: [...whole.hosts, 'i-terminated'] })],
@@ -54,3 +59,39 @@ it('does not survive while a ZooKeeper server has an old list', () => {
     sentence: expect.stringContaining('old list of servers on events-2'),
   });
 });
+
+it.each<[string, PulsarHost]>([
+  ['which list of servers ZooKeeper has on events-2', { told: { zookeeper: { ensemble: null } } }],
+  ['the present state of events-2', { ageMs: 60_000 }],
+])('promises nothing until it knows %s', (what, host) => {
+  const { survives, problems } = pulsarOverview({ 'i-2': host });
+  expect(survives).toBeUndefined();
+  expect(problems.map(({ because }) => because).join()).toContain(what);
+});
+
+it('does not survive while a bookie knows only one living ZooKeeper server', () => {
+  const knowing = (...zookeepers: string[]) => pulsarOverview({ 'i-2': reports({ zookeepers }) });
+  expect(knowing('10.0.0.1', '10.0.0.2', '10.0.9.3').survives).toBe(true);
+  expect(knowing('10.0.0.1', '10.0.9.2', '10.0.9.3')).toMatchObject({
+    survives: false,
+    sentence: expect.stringContaining('known to the bookie on events-2'),
+  });
+});
+
+it('promises nothing after a replacement for a bookie whose agent does not tell whom it knows', () => {
+  const roles = known({ ...recordIn(), slots: [slot(3, 3, { epoch: 2 })] }, inputIn().facts.at);
+  const due = { about: { pending: ['hostkeel-bookkeeper.service'] } };
+  expect(pulsarOverview({ 'i-2': due }, { facts: { roles } }).survives).toBeUndefined();
+});
+
+it.each([true, false])(
+  'warns of a premise, keeps the exit code, and withdraws the promise if broken: %s',
+  (isBroken) => {
+    const premises = [{ kind: 'acknowledgements', isBroken, summary: 'gaps', because: 'why', remedy: 'how' }];
+    expect(pulsarOverview({ 'i-2': { told: { broker: { premises } } } })).toMatchObject({
+      outcome: 'pass',
+      survives: !isBroken,
+      warnings: [{ because: 'why', remedy: 'how' }],
+    });
+  },
+);

@@ -97,6 +97,9 @@ it.each([
   ['zookeeper/followers', 'quorum', 'replace a host that is down'],
   ['bookkeeper/registered', 'member', 'grow the volume'],
   ['broker/storage', 'quorum', 'replace a host that is down'],
+  ['bookkeeper/copies', 'quorum', 'restore the copies'],
+  ['bookkeeper/zones', 'quorum', 'record each new bookie'],
+  ['broker/owners', 'quorum', 'its topics move'],
   ['broker/settings', 'self', 'agent config validate'],
 ])('says what ends a degraded %s', (name, level, remedy) => {
   const { problems } = pulsarOverview({ 'i-2': { checks: [check(name, level, 'degraded')] } });

@@ -21,6 +21,8 @@ export interface LedgerGroup extends Placement {
   readonly hasOpen?: true;
   /** The first few. */
   readonly topics: readonly string[];
+  /** Those that still take entries, and the first of their topics. They show the policies in force. */
+  readonly open?: { readonly ledgers: number; readonly topics: readonly string[] };
 }
 
 export interface Census {
@@ -52,6 +54,9 @@ export const firstTopics = (topics: readonly string[]): readonly string[] => {
     .slice(0, mostTopics);
 };
 
+const withTopic = (topics: readonly string[], topic: string | undefined): readonly string[] =>
+  topic === undefined || topics.includes(topic) ? topics : firstTopics([...topics, topic]);
+
 export const takeCensus = async (all: AsyncIterable<StoredLedger>): Promise<Census> => {
   const groups = new Map<string, LedgerGroup>();
   let unread = 0;
@@ -62,13 +67,17 @@ export const takeCensus = async (all: AsyncIterable<StoredLedger>): Promise<Cens
     }
     const [placement, { topic }] = [placementOf(ledger), ownerOf(ledger)];
     const key = JSON.stringify(placement);
-    const { ledgers = 0, bytes = 0, hasOpen, topics = [] } = groups.get(key) ?? {};
+    const { ledgers = 0, bytes = 0, hasOpen, topics = [], open } = groups.get(key) ?? {};
     groups.set(key, {
       ...placement,
       ledgers: ledgers + 1,
       bytes: bytes + (openBytes ?? ledger.bytes),
       ...((hasOpen || (ledger.entries ?? openBytes) === undefined) && { hasOpen: true }),
-      topics: topic === undefined || topics.includes(topic) ? topics : firstTopics([...topics, topic]),
+      topics: withTopic(topics, topic),
+      ...(open && { open }),
+      ...(ledger.entries === undefined && {
+        open: { ledgers: (open?.ledgers ?? 0) + 1, topics: withTopic(open?.topics ?? [], topic) },
+      }),
     });
   }
   return { groups: [...groups.values()], unread };

@@ -79,6 +79,16 @@ export const isConclusive = ({ registry, standingOf, groups, isComplete }: Ledge
   groups !== undefined &&
   registry.known.every((id) => standingOf(id) === 'up' || (isComplete && !registry.writable.includes(id)));
 
+const openIn = (groups: readonly LedgerGroup[]): Copies['weak'] => {
+  const open = groups.flatMap((group) => group.open ?? []);
+  const [topic] = firstTopics(open.flatMap(({ topics }) => topics));
+  const ledgers = open.reduce((sum, one) => sum + one.ledgers, 0);
+  return ledgers === 0 ? undefined : { ledgers, ...(topic !== undefined && { topic }) };
+};
+
+const acknowledgesOneCopy = ({ sets, slack }: LedgerGroup): boolean =>
+  slack > 0 && sets.some((set) => set.length - slack === 1);
+
 /** Undefined if the census finds nothing wrong, and cannot prove that. */
 export const copiesOf = (service: string, facts: BaseFacts, view: LedgerView): Copies | undefined => {
   const { groups = [], standingOf, registry, rate } = view;
@@ -90,6 +100,8 @@ export const copiesOf = (service: string, facts: BaseFacts, view: LedgerView): C
   } = Object.groupBy(groups, (group) => conditionOf(group, standingOf));
   if (whole.length === groups.length && !isConclusive(view)) return undefined;
   const { ledgers, ...work } = workOf(short, rate);
+  const weak = openIn(groups.filter(acknowledgesOneCopy));
+  const wide = openIn(groups.filter(({ ensemble }) => ensemble >= registry.writable.length));
   return {
     short: ledgers,
     ...work,
@@ -97,6 +109,8 @@ export const copiesOf = (service: string, facts: BaseFacts, view: LedgerView): C
     lost: workOf(lost).ledgers,
     topics: firstTopics((lost.length > 0 ? lost : unreachable).flatMap(({ topics }) => topics)),
     single: workOf(whole.filter(({ sets }) => sets.some((set) => set.length === 1))).ledgers,
+    ...(weak && { weak }),
+    ...(wide && { wide }),
     hosts: registry.known.flatMap((id) => (standingOf(id) === 'up' && holderOf(service, facts, id)) || []),
   };
 };

@@ -68,6 +68,16 @@ const seen = async (ledgers: readonly GivenLedger[], given: Given = {}, counter 
 };
 
 describe('the count', () => {
+  it.each<[string, GivenLedger, object]>([
+    ['nothing of a usual open ledger', { on: [[1, 2]], isOpen: true }, {}],
+    ['nothing of a closed ledger', { on: [[1, 2, 4]], quorums: [2, 1] }, {}],
+    ['an ack quorum of 1', { on: [[1, 2]], quorums: [2, 1], isOpen: true }, { weak: 1 }],
+    ['an ensemble of all bookies', { on: [[1, 2, 4]], isOpen: true }, { wide: 1 }],
+  ])("says %s, whatever the topic's namespace has", async (_, ledger, expected) => {
+    const { copies } = await seen([ledger]);
+    expect({ weak: copies?.weak?.ledgers, wide: copies?.wide?.ledgers }).toEqual(expected);
+  });
+
   it('agrees with where each single entry was written', () => {
     const ledger = fc.integer({ min: 1, max: 4 }).chain((size) =>
       fc.record({

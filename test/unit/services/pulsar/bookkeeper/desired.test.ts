@@ -57,7 +57,10 @@ describe('the first start', () => {
 
   it('waits for a server that serves, and says what each of them does', () => {
     const away = first({
-      zookeeper: { problems: ['10.0.0.1:2181: it has no quorum', '10.0.0.2:2181: nothing listens'] },
+      zookeeper: {
+        problems: ['10.0.0.1:2181: it has no quorum', '10.0.0.2:2181: nothing listens'],
+        lost: true,
+      },
     });
     expect(words(away)).toEqual([...files, 'wait barrier: a ZooKeeper server serves']);
     expect(wantsOf(away).at(-1)).toMatchObject({
@@ -186,8 +189,13 @@ describe('a running bookie', () => {
     expect(words(by.observed())).toEqual([...files, 'unit governed']);
   });
 
+  it('does not say that no ZooKeeper server serves when they are only slow', () => {
+    const slow = by.observed({ zookeeper: { problems: ['10.0.0.1:2181: its process does not answer'] } });
+    expect(words(slow).at(-1)).toBe('wait barrier: ZooKeeper answers this host in time');
+  });
+
   it('is left running without ZooKeeper, and is not restarted then', () => {
-    const alone = by.observed({ zookeeper: { problems: ['10.0.0.1:2181: nothing listens'] } });
+    const alone = by.observed({ zookeeper: { problems: ['10.0.0.1:2181: nothing listens'], lost: true } });
     expect(words(alone)).toEqual([...files, 'unit held', 'wait barrier: a ZooKeeper server serves']);
   });
 

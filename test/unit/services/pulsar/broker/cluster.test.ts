@@ -91,6 +91,7 @@ describe('a cluster', () => {
       messages: 'pass: 2 of 2 do',
       topics: 'pass: none stuck',
       quotas: 'pass: none blocked',
+      acknowledgements: 'pass: all are stored',
       ensembles: 'pass: each has',
       retention: 'pass: each namespace has a retention',
       versions: 'pass: 4.0.8',

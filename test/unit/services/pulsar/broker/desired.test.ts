@@ -34,7 +34,10 @@ describe('before its first start a broker waits', () => {
     expect(words(first(by.tree(1, 2)), {}, none)).toEqual([
       'wait barrier: the ensemble of this cluster is complete',
     ]);
-    const away = by.observed({ ...down, zookeeper: { problems: ['10.0.0.1:2181: nothing listens'] } });
+    const away = by.observed({
+      ...down,
+      zookeeper: { problems: ['10.0.0.1:2181: nothing listens'], lost: true },
+    });
     expect(words(away)).toEqual([...files, 'wait barrier: a ZooKeeper server serves']);
   });
 
@@ -113,7 +116,7 @@ describe('a running broker', () => {
   it.each([
     [
       'ZooKeeper is gone',
-      { problems: ['10.0.0.1:2181: nothing listens'] },
+      { problems: ['10.0.0.1:2181: nothing listens'], lost: true },
       'wait barrier: a ZooKeeper server serves',
     ],
     ['too few bookies take writes', by.seen(by.tree(1)), enough],
@@ -124,6 +127,6 @@ describe('a running broker', () => {
   it("delays no bookie's restart while it waits for bookies: full ones need it to load new settings", () => {
     const last = (zookeeper: Observed['zookeeper']) => wantsOf(by.observed({ zookeeper })).at(-1);
     expect(last(by.seen(by.tree(1)))).toMatchObject({ kind: 'wait', idle: true });
-    expect(last({ problems: ['10.0.0.1:2181: nothing listens'] })).not.toHaveProperty('idle');
+    expect(last({ problems: ['10.0.0.1:2181: nothing listens'], lost: true })).not.toHaveProperty('idle');
   });
 });
