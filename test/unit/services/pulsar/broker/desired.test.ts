@@ -116,7 +116,7 @@ describe('a running broker', () => {
   it.each([
     [
       'ZooKeeper is gone',
-      { problems: ['10.0.0.1:2181: nothing listens'], lost: true },
+      { problems: ['10.0.0.1:2181: nothing listens'], lost: true as const },
       'wait barrier: a ZooKeeper server serves',
     ],
     ['too few bookies take writes', by.seen(by.tree(1)), enough],
