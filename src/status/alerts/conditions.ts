@@ -141,12 +141,19 @@ const losses = (view: HostView): readonly Condition[] => {
 /** How long a cluster may take from its first activation to its first commit. */
 const formingMs = 600_000;
 
+/** ZooKeeper's list of voters has the first members for good. Their successors hold the slots. */
+const votersOf = ({ record, overview }: HostView): readonly { readonly instance: string }[] => {
+  const holders = new Map(record?.slots?.map((claim) => [claim.slot, claim]));
+  if (overview.writerless && holders.size > 0) return [...holders.values()];
+  return (record && newestVoters(record))?.members ?? [];
+};
+
 const availability = (view: HostView): readonly Condition[] => {
   const { overview, record, self, answering } = view;
   const { outcome, survives, alone } = overview;
   const hasFormed = record?.opened.some(({ at }) => view.wall - Date.parse(at) > formingMs);
   if (!view.served && !hasFormed) return [];
-  const voters = (record && newestVoters(record))?.members ?? [];
+  const voters = votersOf(view);
   const reached = voters.filter(({ instance }) => instance === self || answering.includes(instance)).length;
   const isRedundant =
     !alone && Math.max(voters.length, overview.writerless ? overview.members.length : 0) > 1;

@@ -90,7 +90,10 @@ export const ofAgent = (
       'disk',
     ]);
   } else if (host.status !== undefined && about?.checkedMs !== undefined && isStuck(host.status)) {
-    const remedy = there('systemctl restart --no-block hostkeel # if it lasts');
+    const remedy =
+      (host.status.ageMs ?? 0) < lastingMs
+        ? 'agent status --watch # a step may take this long, as when a server restarts'
+        : there('systemctl restart --no-block hostkeel # if it lasts');
     cause('agent', hostProblem(host, 'degraded', 'its agent is busy or hangs', undefined, remedy));
   }
   if (about?.unfenced === true) {

@@ -2,6 +2,8 @@ import { expect, it } from 'vitest';
 import type { Verdict } from '../../../../src/model/verdict.ts';
 import { checkDisk } from '../../../../src/services/postgresql/check-disk.ts';
 import { conditionsOf, type HostView } from '../../../../src/status/alerts/conditions.ts';
+import { slot } from '../../../support/builders/zookeeper.ts';
+import { pulsarOverview } from '../../../support/overview/pulsar.ts';
 import { overviewIn, overviews, recordIn } from '../../../support/overview/states.ts';
 
 const holding = (view: Partial<HostView>) =>
@@ -51,6 +53,13 @@ it.each([
   ['tables', []],
 ])('a degraded check %s gives %j', (check, expected) => {
   expect(holding({ verdicts: [{ service: 'db', check, outcome: 'degraded' } as Verdict] })).toEqual(expected);
+});
+
+it("counts the hosts that have replaced ZooKeeper's first members", () => {
+  const slots = [slot(1), slot(2), slot(2, 4, { epoch: 2 }), slot(3), slot(3, 5, { epoch: 2 })];
+  const view = { overview: pulsarOverview(), record: { ...recordIn(), slots } };
+  expect(holding({ ...view, answering: ['i-4', 'i-5'] })).toEqual([]);
+  expect(holding({ ...view, answering: [] })).toEqual(['quorum critical']);
 });
 
 it('the last host reports the loss of the majority', () => {

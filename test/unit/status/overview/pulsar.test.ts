@@ -87,6 +87,18 @@ it('does not take the first host that has seen a change for the last step of the
   expect(sentence).toMatch(/Rolling restart: brokers, now events-2\.$/);
 });
 
+it.each([
+  [60_000, 'agent status --watch'],
+  [600_000, 'systemctl restart'],
+])('tells of an agent that has been busy for %i ms: %s', (ageMs, remedy) => {
+  expect(pulsarOverview({ 'i-2': { ageMs } }).problems).toContainEqual(
+    expect.objectContaining({
+      because: 'events-2: its agent is busy or hangs',
+      remedy: expect.stringContaining(remedy),
+    }),
+  );
+});
+
 it('shows a drained host as drained', () => {
   const { members } = pulsarOverview({ 'i-2': { told: { bookkeeper: { drained: true } } } });
   expect(members.map(({ state }) => state)).toEqual(['running', 'drained', 'running']);
