@@ -1,4 +1,5 @@
 /** The check `expiry`. The agent of one broker has the idle topics of all loaded, beside its cycles. */
+import { hasStrictDefaults } from '../origin/given.ts';
 import { clusterPause } from '../../../cluster/pause.ts';
 import type { BaseFacts, ProfileInput } from '../../../engine/profile/profile.ts';
 import type { Lines } from '../../../host/tcp/port.ts';
@@ -27,6 +28,16 @@ const say = defineCheck(
   'idle topics are loaded, so that their messages expire',
   'that a namespace has a ttl or a retention',
 );
+
+/** Loading a topic also lets its broker delete it as inactive, so a cluster of an earlier release has to ask for that. */
+const notLoaded: CheckVerdict = {
+  ...say('pass', 'idle topics are left unloaded', 'an earlier release formed this cluster'),
+  warning: {
+    kind: 'limits',
+    because: 'after a restart or an unload, messages do not expire in topics that have no client',
+    remedy: "set the broker's option load_idle_topics: true, which restarts nothing; false ends this warning",
+  },
+};
 
 interface Outcome extends Sweep {
   /** Why the sweep ended early. */
@@ -99,7 +110,10 @@ export const checkExpiry = (
 ): readonly CheckVerdict[] => {
   const { at, host, state, roles } = base;
   const metadata = metadataOf(observed.zookeeper, clusterOf(input));
-  if (!input.options.load_idle_topics || metadata === undefined || namespaces === undefined) return [];
+  if (metadata === undefined || namespaces === undefined) return [];
+  const { load_idle_topics: option } = input.options;
+  if (option === false) return [];
+  if (option === undefined && !hasStrictDefaults(input.options)) return [notLoaded];
   const brokers = metadata.brokers.join();
   const before = sweepers.get(host.machineId);
   const sweeper: Sweeper =

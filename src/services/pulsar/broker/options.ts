@@ -42,9 +42,9 @@ export const optionsSchema = z.strictObject({
   functions: z.boolean().default(false).describe('runs the worker of Pulsar Functions inside the broker'),
   load_idle_topics: z
     .boolean()
-    .default(true)
+    .optional()
     .describe(
-      'loads topics without clients again after a restart or an unload, so that their messages expire',
+      'loads topics without clients again after a restart or an unload, so that their messages expire; absent: true in a cluster that release 0.5.0 or a later one formed',
     ),
   ensemble: copies().describe('the number of bookies over which a ledger is spread'),
   write_quorum: copies().describe('the number of bookies that store a copy of each message'),
