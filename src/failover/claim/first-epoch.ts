@@ -144,6 +144,10 @@ const elect = (input: RoleInput, entry: VotersEntry, epoch: number): RoleDecisio
   if (missing.length > 0) return late(input, entry, missing);
   const turn = claimant(input, rest);
   if ('kind' in turn) return turn;
+  const { refusesToForm } = input.local;
+  // Adopted and restored data is never refused.
+  if (refusesToForm !== undefined && stateOf(input, turn).blank !== false && !stateOf(input, turn).adopted)
+    return { kind: 'refuse', exit: 'refused', ...refusesToForm };
   if (turn.instance !== input.self.instance) {
     return wait(`writer/${epoch} is claimed`, [nameOfVoter(turn)], 'that host is first in line');
   }

@@ -73,6 +73,8 @@ export interface ClusterEvaluation
     | 'sentence'
     | 'epoch'
     | 'survives'
+    | 'failsOver'
+    | 'brokenPremises'
     | 'moving'
     | 'writerless'
     | 'durability'
