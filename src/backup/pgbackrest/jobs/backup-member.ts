@@ -27,6 +27,14 @@ const whyNever = async (open: OpenRepository): Promise<string | undefined> => {
   );
 };
 
+/** While backups are being turned on, an attempt could only fail, or be cut short by the restart. */
+const whyNotYet = async (open: OpenRepository, leads: boolean): Promise<string | undefined> => {
+  if ((await askServer(open, 'SHOW archive_mode').catch(() => '')) !== 'off') return undefined;
+  return leads
+    ? 'the primary has yet to restart with backups, which takes a switchover (agent switchover --yes)'
+    : 'this server has yet to restart with backups';
+};
+
 /** Reads the repository, and decides what this member does. */
 const look = async (open: OpenRepository, request: Request, noted: BackupJobStatus) => {
   const [members, leads, never] = [await open.members(), await isPrimary(open), await whyNever(open)];
@@ -36,14 +44,15 @@ const look = async (open: OpenRepository, request: Request, noted: BackupJobStat
   const asReplica = leads
     ? undefined
     : replicaPart(members, request, source !== undefined, locationOf(open.repository));
-  const isIdle = asReplica?.idle !== undefined;
+  const notYet = request.wanted === 'due' ? await whyNotYet(open, leads) : undefined;
+  const isIdle = (notYet ?? asReplica?.idle) !== undefined;
   const before = await (isIdle ? readRepositoryCatalog(open) : openRepositoryCatalog(open));
   // Every member fills what it can, and the one whose turn it is reports the rest.
   const walked =
     request.wanted === 'due' && (leads || source !== undefined) ? await walkArchive(open, before) : {};
   const due = isIdle ? undefined : ((await dueHere(open, before)) ?? walked.due);
   const status = carriedOver(noted, seen(noted, before), leads && due !== undefined);
-  const part: Part = asReplica ?? primaryPart(members, request, status);
+  const part: Part = notYet ? { idle: notYet } : (asReplica ?? primaryPart(members, request, status));
   const gap = part.idle === undefined ? walked.gap : undefined;
   return {
     before,

@@ -8,6 +8,7 @@ import { locationOf } from '../../../model/repository.ts';
 import { tlsMaterial } from '../../../tls/sources.ts';
 import { timed } from '../../common/check-verdict.ts';
 import { publishRewind } from '../../common/replication/rewind.ts';
+import { serverOf } from '../cluster/reports.ts';
 import type { Observed } from '../observed.ts';
 import type { PostgresqlOptions } from '../options.ts';
 import { backedOf } from './backed.ts';
@@ -48,6 +49,8 @@ export const withBackups = (server: Postgresql): Postgresql => ({
     const own = server.publish(input, observed, facts);
     const backed = backedOf(input);
     if (!backed?.isMember || takesNoBackups(input, facts)) return own;
+    // A backup through a server that has yet to restart with them could only fail, or be cut short by that restart.
+    const archives = serverOf(observed)?.archives !== false;
     const fields = {
       ...own,
       ...observed.backups?.shared,
@@ -55,10 +58,10 @@ export const withBackups = (server: Postgresql): Postgresql => ({
       ...backupsReport.write({
         backupRepository: locationOf(repositoryOf(backed)),
         verifies: input.options.backup?.verify !== undefined,
-        backsUp: observed.backups?.hasServer === true,
+        backsUp: observed.backups?.hasServer === true && archives,
       }),
     };
-    return { ...fields, ...publishTurn(input.service, facts, fields) };
+    return { ...fields, ...(archives && publishTurn(input.service, facts, fields)) };
   },
   check: async (input, base, ports, ctx, seen) => {
     const [own, backed] = [await server.check(input, base, ports, ctx, seen), backedOf(input)];

@@ -89,6 +89,8 @@ export interface ServerState extends BasicState {
   readonly isDrained: boolean;
   /** It runs with the cluster's settings. */
   readonly isMember: boolean;
+  /** It has started with `archive_mode`. */
+  readonly archives?: boolean;
   /** The fingerprint of the role's settings that it has loaded. */
   readonly roleLoaded: string;
   /** The role's settings that ALTER SYSTEM overrides. */

@@ -32,6 +32,7 @@ const progressQuery = `SELECT pg_is_in_recovery() AS standby, pg_last_wal_receiv
 
 const detailsQuery = `WITH settings AS (SELECT * FROM pg_settings) SELECT json_build_object(
   'version', split_part(current_setting('server_version'), ' ', 1),
+  'archives', current_setting('archive_mode') <> 'off',
   'roleLoaded', coalesce(current_setting('hostkeel.role', true), ''),
   'overridden', ARRAY(SELECT name FROM settings WHERE name IN (${list([...roleSettings, ...syncSettings])}, 'synchronous_commit') AND sourcefile LIKE '%/postgresql.auto.conf'),
   'standbyNames', current_setting('synchronous_standby_names'),
@@ -61,6 +62,7 @@ const unloggedQuery = `SELECT coalesce(json_agg(DISTINCT datname), '[]') AS name
 type Details = Pick<
   ServerState,
   | 'version'
+  | 'archives'
   | 'roleLoaded'
   | 'overridden'
   | 'standbyNames'

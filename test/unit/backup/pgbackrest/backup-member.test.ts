@@ -1,5 +1,6 @@
 /** What a member notes of a failed run, and whom the primary then gives the turn. */
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import * as catalog from '../../../../src/backup/pgbackrest/catalog.ts';
 import { backUpMember } from '../../../../src/backup/pgbackrest/jobs/backup-member.ts';
 import type { OpenRepository } from '../../../../src/backup/pgbackrest/jobs/open.ts';
 import { carriedOver } from '../../../../src/backup/pgbackrest/members.ts';
@@ -76,3 +77,19 @@ it('a run that was killed counts only with the primary that it went through', as
   expect(turnUnder(oldPrimary, next)).toEqual({ because: 'a has failed: it was interrupted' });
   expect(turnUnder(newPrimary, next)).toEqual({ replica: 'a' });
 });
+
+it.each([true, false])(
+  'no backup is tried, and none fails, before the server has restarted with backups (primary: %s)',
+  async (leads) => {
+    vi.spyOn(take, 'isPrimary').mockResolvedValue(leads);
+    vi.spyOn(take, 'askServer').mockImplementation(async (_, sql) =>
+      sql === 'SHOW archive_mode' ? 'off' : '',
+    );
+    vi.spyOn(take, 'dueHere').mockResolvedValue('full');
+    vi.spyOn(catalog, 'readRepositoryCatalog').mockResolvedValue({ hasStanza: false, backups: [] });
+    vi.spyOn(standby, 'needServer').mockResolvedValue();
+    vi.spyOn(take, 'takeBackup').mockRejectedValue(new Error('archive_mode must be enabled'));
+    await backUpMember(open, { wanted: 'due', here: false }, () => undefined);
+    expect(notes).toMatchObject([{ idle: expect.stringContaining('has yet to restart with backups') }]);
+  },
+);
