@@ -16,12 +16,24 @@ const hideValue = (line: string): string =>
     )
     .replace(/(:\/\/[^\s:/@]+:)[^\s@]+@/g, '$1[redacted]@');
 
+/** Gives the global pattern of what is no secret in the lines of that text, whatever its key suggests. */
+type Harmless = (text: string) => RegExp;
+
+/** A character for private use stands in for each harmless part, while the rest is hidden. */
+const hideAround = (line: string, harmless: RegExp | undefined): string => {
+  if (harmless === undefined || line.includes('\ue000')) return hideValue(line);
+  const parts = line.match(harmless) ?? [];
+  const hidden = hideValue(line.replaceAll(harmless, '\ue000'));
+  return parts.reduce((shown: string, part) => shown.replace('\ue000', () => part), hidden);
+};
+
 /** The lines with secrets hidden. A private key block is hidden whole, since each of its lines is secret. */
-export const redactLines = (text: string): readonly string[] => {
+export const redactLines = (text: string, harmless?: Harmless): readonly string[] => {
+  const pattern = harmless?.(text);
   let inside = false;
   return text.split('\n').map((line) => {
     if (/-----BEGIN [A-Z ]*PRIVATE KEY-----/.test(line)) inside = true;
-    const shown = inside ? '[redacted]' : hideValue(line);
+    const shown = inside ? '[redacted]' : hideAround(line, pattern);
     if (/-----END [A-Z ]*PRIVATE KEY-----/.test(line)) inside = false;
     return shown;
   });
@@ -32,10 +44,15 @@ export const redactLines = (text: string): readonly string[] => {
  * file that is not there. Values of keys that sound like a password or token are hidden on both sides,
  * so a changed password shows as two hidden lines. Pass secrets as their printed names.
  */
-export const unifiedDiff = (path: string, before: string | undefined, after: string): string => {
+export const unifiedDiff = (
+  path: string,
+  before: string | undefined,
+  after: string,
+  harmless?: Harmless,
+): string => {
   if (before === after) return '';
   const patch = structuredPatch(path, path, before ?? '', after, '', '', { context: 3 });
-  const shown = { old: redactLines(before ?? ''), new: redactLines(after) };
+  const shown = { old: redactLines(before ?? '', harmless), new: redactLines(after, harmless) };
   const lines = [`--- ${before === undefined ? '/dev/null' : path}`, `+++ ${path}`];
   for (const hunk of patch.hunks) {
     let [o, n] = [hunk.oldStart - 1, hunk.newStart - 1];

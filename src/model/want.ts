@@ -139,6 +139,8 @@ export interface DoWant {
   readonly step: Step;
   /** In a preview: the command changes nothing, and this exit code rejects the configuration. */
   readonly refusesWith?: number;
+  /** With `refusesWith`: packages, each with its alternatives. While one has yet to be installed, the refusal is only a warning. */
+  readonly unlessInstalling?: readonly (readonly string[])[];
   /** The step knows nothing of `--root`, so it is refused below another root. */
   readonly onHost?: true;
 }

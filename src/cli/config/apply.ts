@@ -1,10 +1,10 @@
 /** `agent config get`, `apply` and `rollback`. The store is written with the caller's rights; members only validate and report. */
 import { gzipSync } from 'node:zlib';
+import { configurationDiff } from '../../config/diff.ts';
 import { parseConfigDocument } from '../../config/document.ts';
 import { loadDocuments, sourceOfVersion } from '../../config/load.ts';
 import { valueAt } from '../../config/path.ts';
 import { diskSource, readOne, type SourceFile } from '../../config/source.ts';
-import { unifiedDiff } from '../../lib/diff.ts';
 import { shellWord } from '../../lib/shell.ts';
 import { type Exit, OperatorError, ProviderError } from '../../model/errors.ts';
 import type { ConfigVersion } from '../../model/stored-config.ts';
@@ -127,7 +127,7 @@ const change = async (ctx: CommandContext, to: Destination, file: SourceFile): P
   const isNew = newest?.text !== file.text || status?.state === 'failed';
   const checked = () => (status ? askPreview(ctx, file, status) : validateAlone(file, address));
   const { cost, warnings = [] } = (isNew ? await checked() : undefined) ?? {};
-  const diff = unifiedDiff(address, newest?.text, file.text);
+  const diff = configurationDiff(address, newest?.text, file.text);
   const report = {
     schema: 'hostkeel/config-apply/1',
     store: address,

@@ -1,4 +1,5 @@
 /** Works out on a member what a new stored configuration would cost, from what its services would then want. Changes nothing. */
+import { turnsMs } from '../../cluster/restarts/wait.ts';
 import { newestVoters } from '../../cluster/voters/listed.ts';
 import { loadConfig } from '../../config/load.ts';
 import { partDigests } from '../../config/part-digests.ts';
@@ -23,6 +24,7 @@ const unitsOf = (service: BoundService, facts: Facts) =>
 const restartsOf = (
   services: readonly BoundService[],
   facts: Facts,
+  intervalMs: number,
 ): Omit<ChangeCost, 'changes' | 'unknown'> => {
   const units = services.flatMap((service) =>
     unitsOf(service, facts)
@@ -39,7 +41,10 @@ const restartsOf = (
   const record = lastKnown(facts.roles)?.value;
   const voters = (record && newestVoters(record))?.members.length ?? 1;
   const touchesPrimary = units.some(({ service }) => service.guards);
+  const inTurn = units.filter(({ restart }) => restart !== 'free');
+  const turns = inTurn.length * (facts.peers.length + 1) + Number(touchesPrimary);
   return {
+    seconds: inTurn.length > 0 && facts.peers.length > 0 ? turnsMs(turns, intervalMs) / 1_000 : undefined,
     restarts: [...new Set(units.map(({ service }) => service.name))],
     primary: touchesPrimary ? (voters > 1 ? 'switchover' : 'interruption') : undefined,
     restartsPrimary: (voters > 1 && units.some((unit) => unit.interruptsPrimary)) || undefined,
@@ -53,9 +58,10 @@ export const preview = async (ctx: CommandContext, file: SourceFile): Promise<Co
   const { agent, adapters } = await openAgent({ ...ctx, startupMs: commandStartupMs, candidate: loaded });
   const { services, cycle, ports } = await agent.assembly(ctx.signal);
   const facts = await cycle.read(ctx.signal);
-  const validators = { processes: adapters.processes, sql: ports.service.sql };
+  const validators = { processes: adapters.processes, sql: ports.service.sql, packages: adapters.packages };
+  const doubts: string[] = [];
   for (const service of services)
-    await checkSettings({ service, facts, ports: validators, signal: ctx.signal });
+    doubts.push(...(await checkSettings({ service, facts, ports: validators, signal: ctx.signal })));
   const changes = differing(partDigests(present.raw), partDigests(loaded.raw));
   // Wants end at a wait, such as for a download, and so may not reach the unit.
   const undecided = services.filter(
@@ -66,11 +72,12 @@ export const preview = async (ctx: CommandContext, file: SourceFile): Promise<Co
     schema: 'hostkeel/config-preview/1',
     cost: {
       changes,
-      ...restartsOf(services, facts),
+      ...restartsOf(services, facts, loaded.config.timing.restartIntervalMs),
       unknown: [...elsewhere, ...undecided.map(({ name }) => name)],
     },
     warnings: [
       ...loaded.warnings.map(showProblem),
+      ...doubts,
       ...overridden.map(
         (key) =>
           `${key} has no effect: ${loaded.origins.get(key)?.file ?? 'a file'} on the host overrides it`,

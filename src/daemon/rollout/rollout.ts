@@ -3,8 +3,10 @@ import { faultsIn, heldRestarts, type Judgement, judgeTrial } from '../../cluste
 import { decideTurn, peersAtWork, type RolloutPeer, ranks } from '../../cluster/rollout/turn.ts';
 import { type StoredCopy, versionInForce } from '../../config/stored-copy.ts';
 import type { Snapshot, StatusBoard } from '../../engine/cycle/snapshot.ts';
+import { needsSwitchover } from '../../failover/switchover/maintenance.ts';
 import type { Clock } from '../../host/clock/port.ts';
 import { messageOf } from '../../lib/message.ts';
+import { showDuration } from '../../lib/quantity.ts';
 import { OperatorError, ProviderError } from '../../model/errors.ts';
 import type { ScheduledRestart } from '../../model/maintenance.ts';
 import {
@@ -212,7 +214,17 @@ export class Rollout {
     const first = hasPassed ? undefined : await trials.first(version);
     const isFirstGone = first !== undefined && member.isGone(first);
     const peers = await askPeers();
-    const turn = decideTurn({ self, rank: this.#rank, version, hasPassed, first, isFirstGone, peers });
+    const { restartIntervalMs } = member;
+    const turn = decideTurn({
+      self,
+      rank: this.#rank,
+      version,
+      hasPassed,
+      first,
+      isFirstGone,
+      peers,
+      restartIntervalMs,
+    });
     if (turn.kind === 'wait') this.#waitsFor = turn.because;
     else if (turn.kind === 'fail')
       await trials.conclude(version, { result: 'failed', instance: turn.instance });
@@ -262,9 +274,29 @@ export class Rollout {
     const isBlocked = kind === 'blocked' && forMs >= lasting.blocked;
     this.#trialState = kind === 'scheduled' || isBlocked ? kind : 'trying';
     this.dueRestart = kind === 'blocked' ? await this.#primaryRestart(version) : undefined;
-    this.#waitsFor = this.dueRestart
-      ? 'its agent switches over once all voters are healthy, and then restarts the server'
-      : because;
+    this.#waitsFor = (kind === 'blocked' ? this.#switchoverText() : undefined) ?? because;
+  }
+
+  /** The database's restart that no turn would allow, and for which no window is set. */
+  get #heldRestart() {
+    const { database } = this.#deps.member();
+    const cycle = this.#cycle;
+    return cycle && heldRestarts(cycle.plan).find(({ service, window }) => service === database && !window);
+  }
+
+  /** Stands in for the reason of the primary's held restart, which tells a person to switch over. */
+  #switchoverText(): string | undefined {
+    const { role, restartIntervalMs } = this.#deps.member();
+    const cycle = this.#cycle;
+    if (cycle === undefined || this.#heldRestart === undefined) return undefined;
+    if (role !== 'primary')
+      return needsSwitchover(cycle.facts, this.#deps.instance)
+        ? 'its agent has switched over, and restarts the server next'
+        : undefined;
+    const when = this.dueRestart
+      ? `once all voters have been healthy for ${showDuration(restartIntervalMs)}`
+      : 'once the other hosts have this version';
+    return `its agent switches over by itself ${when}, and then restarts the server`;
   }
 
   async #isLast(version: VersionName): Promise<boolean> {
@@ -280,9 +312,8 @@ export class Rollout {
 
   /** Without a maintenance window, the time since the version was stored is one. */
   async #primaryRestart(version: VersionName): Promise<ScheduledRestart | undefined> {
-    const [{ role, database }, cycle] = [this.#deps.member(), this.#cycle];
-    const held =
-      cycle && heldRestarts(cycle.plan).find(({ service, window }) => service === database && !window);
+    const { role } = this.#deps.member();
+    const held = this.#heldRestart;
     if (role !== 'primary' || held === undefined || !(await this.#isLast(version))) return undefined;
     return { unit: held.subject, opens: version.at, closes: Number.POSITIVE_INFINITY };
   }

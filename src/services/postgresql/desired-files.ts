@@ -7,6 +7,7 @@ import type { Step } from '../../model/step.ts';
 import type { UnitState } from '../../model/units.ts';
 import type { FileWant, Want } from '../../model/want.ts';
 import { note } from '../common/desired-steps.ts';
+import { preloadWants } from './desired-preloads.ts';
 import {
   changedSettings,
   describeEdits,
@@ -159,7 +160,7 @@ export const checkWants = (
       argv: ['/bin/sh', '-c', previewScript, `${bin}/postgres`],
       input: file.content,
     };
-    return [{ kind: 'do', step, refusesWith: refusedCode }];
+    return [{ kind: 'do', step, refusesWith: refusedCode }, ...preloadWants(input, stage, bin)];
   }
   const steps: readonly Step[] = [
     note(stage, accepted.write({ tried: hash }), 'these settings are tried'),

@@ -1,6 +1,7 @@
 /** The reports of `agent config apply`, `status` and `history`. Pure. */
 import { columns } from '../../lib/columns.ts';
 import { showMoment } from '../../lib/moment.ts';
+import { showDuration } from '../../lib/quantity.ts';
 import type { Exit } from '../../model/errors.ts';
 import { showWindow, type WindowTimes } from '../../model/maintenance.ts';
 import type { RolloutHost, RolloutOverview, TrialOutcome } from '../../model/stored-config.ts';
@@ -13,6 +14,8 @@ export interface ChangeCost {
   readonly primary?: 'switchover' | 'interruption' | undefined;
   /** After the switchover, the new primary restarts too. */
   readonly restartsPrimary?: true | undefined;
+  /** About how long the restarts take on all hosts, without the wait for a window. */
+  readonly seconds?: number | undefined;
   readonly window?: WindowTimes | undefined;
   /** The changed services of which no asked host could tell. */
   readonly unknown: readonly string[];
@@ -61,6 +64,7 @@ export const costText = ({
   restarts,
   primary,
   restartsPrimary,
+  seconds,
   window,
   unknown,
 }: ChangeCost): string => {
@@ -74,6 +78,7 @@ export const costText = ({
     primary === 'interruption' && 'no writes while the only server restarts',
     window && `waiting for the maintenance window, ${showWindow(window)}`,
     unknown.length > 0 && `perhaps restarts of ${unknown.join(', ')}`,
+    seconds !== undefined && `about ${showDuration(seconds * 1_000)} in all`,
   ];
   return `cost: ${parts.filter(Boolean).join('; ')}`;
 };

@@ -8,6 +8,6 @@ storedConfigurationOf({
   service: 'mysql',
   setting: { max_digest_length: 777 },
   query: 'SELECT @@max_digest_length',
-  rollback: { value: '1024', cost: 'a switchover\n' },
+  rollback: { value: '1024', cost: 'a switchover; about' },
   fatal: { default_tmp_storage_engine: 'absent' },
 });

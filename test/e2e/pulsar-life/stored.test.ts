@@ -68,7 +68,7 @@ step(
       apply(0, { brokerSettings: { maxProducersPerTopic: 99 } }),
       replace(),
     ]);
-    expect(printed).toContain('cost: restarts of broker, one host at a time\n');
+    expect(printed).toContain('cost: restarts of broker, one host at a time; about');
     await untilAtRest(journey.hosts);
     expect(await Promise.all(journey.hosts.map(versionOn))).toEqual(['3', '3', '3']);
     for (const { address: broker } of brokers) {

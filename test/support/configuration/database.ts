@@ -16,6 +16,8 @@ interface Scenario extends JourneyOptions {
   readonly rollback: { readonly value: string; readonly cost: string };
   /** The server accepts it, and does not start with it. */
   readonly fatal: object;
+  /** The setting that preloads libraries, and one that is installed. */
+  readonly preload?: { readonly setting: string; readonly library: string };
 }
 
 const patiently = { timeout: 600_000, interval: 1_000 };
@@ -26,6 +28,7 @@ export const storedConfigurationOf = ({
   query,
   rollback,
   fatal,
+  preload,
   ...options
 }: Scenario): void => {
   const step = beginJourney(options);
@@ -44,9 +47,9 @@ export const storedConfigurationOf = ({
 
   step('a plan shows the cost, and neither it, a mistaken file nor a host stores anything', async () => {
     const [primary] = await roles();
-    expect(await config(life.cluster, 2, 'apply', fileOf(setting))).toContain(
-      `cost: restarts of ${service}, one host at a time; a switchover`,
-    );
+    const plan = await config(life.cluster, 2, 'apply', fileOf(setting));
+    expect(plan).toContain(`cost: restarts of ${service}, one host at a time; a switchover`);
+    expect(plan).toMatch(/; about \w+ in all/);
     expect(
       await config(
         life.cluster,
@@ -59,6 +62,13 @@ export const storedConfigurationOf = ({
     expect(await config(life.cluster, 78, 'apply', fileOf({ no_such_setting: 200 }), '--yes')).toMatch(
       /the server rejects .*no_such_setting/,
     );
+    if (preload) {
+      await config(life.cluster, 2, 'apply', fileOf({ [preload.setting]: preload.library }));
+      const missing = fileOf({ [preload.setting]: 'pg_nosuch' });
+      expect(await config(life.cluster, 78, 'apply', missing, '--yes')).toContain(
+        'pg_nosuch, which is not installed',
+      );
+    }
     await primary.writeFile('/root/new.yaml', withOptions(options.yaml, service, { settings: setting }));
     expect(await agent(primary, 'config', 'apply', '/root/new.yaml', '--yes')).toMatchObject({ code: 77 });
   });

@@ -183,13 +183,35 @@ describe('a stored version', () => {
     },
   );
 
+  it('says behind whom a host waits, and about how long', async () => {
+    const { a, onNew, put, run } = await clusterOf();
+    onNew(() => 'turn');
+    await put('new');
+    await run();
+    expect(a.rollout.details.waitsFor).toBe('b is trying it, then c; with restarts that takes about 3m');
+  });
+
+  it('tells nobody to switch over while the primary waits for another host', async () => {
+    const { a, c, onNew, put, run } = await clusterOf();
+    onNew((id) => (id === 'a' ? 'held' : id === 'c' ? 'turn' : 'well'));
+    c.is = 'paused';
+    await put('new');
+    await run();
+    c.is = 'up';
+    await run(20);
+    expect(a.rollout.dueRestart).toBeUndefined();
+    expect(a.rollout.details.waitsFor).toContain(
+      'its agent switches over by itself once the other hosts have this version',
+    );
+  });
+
   it('waits for a first host that has fallen silent, and fails when that is gone', async () => {
     const { a, b, put, run, loads } = await clusterOf();
     await put('new');
     await run(10);
     b.is = 'silent';
     await run();
-    expect(a.rollout.details.waitsFor).toBe('b is trying it');
+    expect(a.rollout.details.waitsFor).toBe('b is trying it, and does not answer');
     b.is = 'gone';
     await run();
     expect([loads, a.rollout.status.outcome?.result]).toEqual([['b new'], 'failed']);
