@@ -151,7 +151,7 @@ export const callHook = async (host: Host, failed: string, signal: AbortSignal):
     { env },
   );
   const journaled = async (): Promise<string | undefined> => {
-    const { stdout: text } = await agent(host, 'failovers');
+    const { stdout: text } = await agent(host, 'failovers', '--hooks');
     return text.includes(uid) ? text : undefined;
   };
   const listed = await retry(`${uid} in agent failovers of ${host.name}`, journaled, signal);

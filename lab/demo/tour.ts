@@ -153,7 +153,7 @@ export const showHook = async (tour: Tour, { views }: Moments): Promise<void> =>
   const writer = hostOf(tour, views, (view) => view.server === 'writer');
   heading(tour, `${host.name}: a failover hook, called as Orchestrator calls it (nothing failed)`);
   const { said, code, listed, tookMs } = await callHook(host, writer.address, tour.signal);
-  tour.say(`  $ agent failover-hook --phase detection\n  ${said}\n  $ agent failovers`);
+  tour.say(`  $ agent failover-hook --phase detection\n  ${said}\n  $ agent failovers --hooks`);
   indentAll(tour, listed);
   tour.find({ what: 'a hook event in the journal', ok: code === 0, found: `hook exits ${code}`, tookMs });
 };

@@ -18,6 +18,8 @@ export interface Outage {
   readonly since: number;
   readonly cause: OutageCause;
   readonly causeSince: number;
+  /** Earlier or now, the holder's server was down, or was given up as silent or hung. No planned takeover does that. It is only shown. */
+  readonly hasFailed?: true;
   /** Since when this agent has voted that the holder is lost. Absent while it does not. */
   readonly votedAt?: number;
 }

@@ -4,7 +4,7 @@ import type { EpochsReport } from '../../failover/history/epochs.ts';
 import { failoversJson, failoversText, groupFailovers } from '../../failover/history/failovers.ts';
 import { readJournal } from '../../failover/hooks/inbox/journal.ts';
 import { OperatorError } from '../../model/errors.ts';
-import { type Command, type CommandContext, emit } from '../command.ts';
+import { type Command, type CommandContext, emit, flag, optionFlag } from '../command.ts';
 import { tryDaemon } from './daemon-client.ts';
 import { naming } from './naming.ts';
 
@@ -20,14 +20,14 @@ const epochsOf = async (ctx: CommandContext): Promise<EpochsReport | undefined> 
 };
 
 export const command: Command = {
-  usage: ['[UID]'],
+  usage: ['[UID] [--hooks]'],
   about:
     'Shows all failovers, or the one with the given recovery UID. Hook events appear only on the host\n' +
     'whose Orchestrator was the raft leader at the time, all other steps on every host. The host that\n' +
     'took a step is in brackets. Each time comes from the clock of the host that recorded it.',
-  options: [],
+  options: [flag('hooks', "also list Orchestrator's hooks that moved no primary")],
   maxArgs: 1,
-  reach: () => ({ effect: 'looks', on: 'member', safeOptions: [] }),
+  reach: () => ({ effect: 'looks', on: 'member', safeOptions: ['hooks'] }),
   run: naming(async (ctx) => {
     const known = await epochsOf(ctx);
     const all = groupFailovers(await readJournal(ctx.paths.journal), known?.epochs);
@@ -40,7 +40,8 @@ export const command: Command = {
         'list them: agent failovers',
       );
     }
-    emit(ctx, failoversJson(shown, known), () => failoversText(shown, known));
+    const allHooks = uid !== undefined || optionFlag(ctx.options, 'hooks');
+    emit(ctx, failoversJson(shown, known), () => failoversText(shown, known, { allHooks }));
     return 'ok';
   }),
 };

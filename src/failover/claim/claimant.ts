@@ -63,6 +63,8 @@ export interface Claim {
   readonly reason: string;
   /** A takeover may have made this server writable already. */
   readonly takeover?: boolean;
+  /** The old primary had failed, and is back read-only. */
+  readonly unplanned?: boolean;
   readonly because: string;
   /** The primary claims for itself. */
   readonly reclaims?: true;
@@ -129,6 +131,7 @@ export const claimOf = (
         recoveries: settledNow(input, record, recoveryUid, elected !== undefined),
         reason,
         takeover,
+        ...(claim.unplanned && { unplanned: true }),
         terms: holderTerms(),
         ...(lossless === undefined ? {} : { lossless }),
         ...(unproved === undefined || input.durability === undefined ? {} : { unproved }),

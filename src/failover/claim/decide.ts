@@ -54,14 +54,23 @@ const byRecovery = (
   const orphan = successorOf(recovery) === undefined;
   const failed = nameAt(input, recovery.failed.host);
   const takeover = recovery.kind === 'takeover';
-  const kind = takeover ? 'takeover from' : 'recovery of';
+  // To Orchestrator, a primary that has crashed and is back read-only looks like that of a planned takeover.
+  const { outage } = input.election ?? {};
+  const unplanned = takeover && outage?.epoch === top.epoch && outage.hasFailed === true;
+  const kind = takeover && !unplanned ? 'takeover from' : 'recovery of';
   const reason = orphan ? `orphaned ${kind} ${failed}` : `${kind} ${failed}`;
   const whatFor = `${reason} (${recovery.uid}) makes this server the next primary`;
   return (
     stillServes(input, record, view, recovery) ??
     (input.local.blank ? undefined : unproved(input, record, whatFor)) ??
     lacking(input, top, whatFor) ??
-    claimOf(input, record, entry, top, { recoveryUid: recovery.uid, reason, takeover, because: whatFor })
+    claimOf(input, record, entry, top, {
+      recoveryUid: recovery.uid,
+      reason,
+      takeover,
+      unplanned,
+      because: whatFor,
+    })
   );
 };
 

@@ -112,7 +112,15 @@ const outageOf = (before: Outage | undefined, seen: Seen, cause: OutageCause, la
   // A primary stays read-only until a replica has the data.
   const isEmpty = cause === 'closed' && !isOwn && own.blank !== false;
   const causeSince = last?.cause === cause && !isEmpty ? last.causeSince : began;
-  return { epoch: top.epoch, since: last?.since ?? began, cause, causeSince };
+  const wasGivenUp = last?.votedAt !== undefined && (last.cause === 'silent' || last.cause === 'hung');
+  const hasFailed = cause === 'down' || wasGivenUp || last?.hasFailed === true;
+  return {
+    epoch: top.epoch,
+    since: last?.since ?? began,
+    cause,
+    causeSince,
+    ...(hasFailed && { hasFailed }),
+  };
 };
 
 /** The arbiter has not answered since this agent started, and no other agent has seen a primary either. */

@@ -15,8 +15,10 @@ export interface EpochReport {
   readonly holder: string;
   readonly address?: string;
   readonly reason: string;
-  /** A planned takeover led to it. Absent where the entry does not say so (release f010111). */
+  /** A takeover led to it. Absent where the entry does not say so (release f010111). */
   readonly takeover?: boolean;
+  /** With `takeover`: nobody asked for one, and the old primary had failed. */
+  readonly unplanned?: true;
   readonly recoveryUid: string | null;
   /** The agents chose the holder, for this reason. */
   readonly elected?: NonNullable<ClaimEntry['elected']>;
@@ -68,6 +70,7 @@ const epochReport = (facts: Facts, entry: ClaimEntry): EpochReport => {
     ...(address === undefined ? {} : { address }),
     reason: entry.reason,
     ...(entry.takeover === undefined ? {} : { takeover: entry.takeover }),
+    ...(entry.unplanned && { unplanned: true }),
     recoveryUid: entry.recoveryUid,
     ...(entry.elected === undefined ? {} : { elected: entry.elected }),
     ...(entry.lostAt === undefined ? {} : { lostAt: entry.lostAt }),

@@ -1,6 +1,7 @@
 /** The report of `agent failovers`: one block for each recovery or epoch, with all that this host knows of it, in order. */
 
 import type { LossVerdict } from '../../cluster/record/verdict.ts';
+import { counted } from '../../lib/style.ts';
 import { factsOf, showEndpoint } from '../hooks/events/decode.ts';
 import type { EpochReport, EpochsReport } from './epochs.ts';
 import { type ShownEvent, type TimelineEntry, timelineOf, timelineText } from './timeline.ts';
@@ -141,14 +142,47 @@ const problemLines = ({ trouble }: EpochsReport): readonly string[] => [
   ...(trouble?.remedy === undefined ? [] : [`  remedy: ${trouble.remedy}`]),
 ];
 
-/** `known`: the running agent's report of the role record; undefined if no agent runs. */
-export const failoversText = (failovers: readonly Failover[], known?: EpochsReport): string => {
+const isDetection = ({ epoch, events }: Failover): boolean =>
+  epoch === undefined && events.every(({ phase }) => phase === 'detection');
+
+/** Detections, and recoveries without a successor. The newest recovery stays in sight while its server is still the primary. */
+const withoutEffect = (all: readonly Failover[], { epochs }: EpochsReport): readonly Failover[] => {
+  const primary = epochs.findLast(({ opened }) => opened !== undefined)?.address;
+  const newest = all.findLast((one) => !isDetection(one));
+  const isOpen = (one: Failover): boolean =>
+    one === newest && (primary === undefined || one.failed.replace(/:\d+$/, '') === primary);
+  return all.filter(
+    (one) => one.successor === '' && !isOpen(one) && one.events.every(({ invalid }) => invalid.length === 0),
+  );
+};
+
+const foldedLines = (folded: readonly Failover[]): readonly string[] => {
+  const last = folded.at(-1);
+  if (last === undefined) return [];
+  const hooks = counted(folded.flatMap(({ events }) => events).length, 'hook');
+  const at = new Date(last.timeline[0]?.at ?? 0).toISOString();
+  return [
+    `Orchestrator has called ${hooks} that moved no primary, last at ${at} for ${last.type} (${last.uid}); to list them: agent failovers --hooks`,
+  ];
+};
+
+/**
+ * `known`: the running agent's report of the role record; undefined if no agent runs. Without `allHooks`, those that moved no primary
+ * get one line, so that the newest failover comes last.
+ */
+export const failoversText = (
+  failovers: readonly Failover[],
+  known?: EpochsReport,
+  { allHooks = false } = {},
+): string => {
+  const folded = allHooks || known === undefined ? [] : withoutEffect(failovers, known);
+  const shown = failovers.filter((one) => !folded.includes(one));
   const unread =
     known === undefined ? 'no agent runs here: only the hooks of this host are shown' : known.unread;
   const blocks =
     failovers.length === 0
       ? ['no failover hook was called on this host']
-      : failovers.map((failover) => block(failover, known));
+      : [...foldedLines(folded), ...shown.map((failover) => block(failover, known))];
   const problem = known === undefined ? [] : problemLines(known);
   return [
     ...blocks,

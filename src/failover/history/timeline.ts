@@ -2,7 +2,7 @@
  * Builds the timeline of one failover, from its first sign to its last effect. The times come from several hosts' clocks.
  */
 
-import { isFromTakeover } from '../../cluster/record/epochs.ts';
+import { isSwitchover } from '../../cluster/record/epochs.ts';
 import { showDuration } from '../../lib/quantity.ts';
 import { factsOf, showEndpoint } from '../hooks/events/decode.ts';
 import type { JournaledEvent } from '../hooks/events/event.ts';
@@ -50,7 +50,7 @@ const startOf = ({ recoveryUid }: EpochReport): number =>
 const lostEntry = (events: readonly ShownEvent[], epoch: EpochReport): readonly Entry[] => {
   if (epoch.lostAt !== undefined)
     return [{ at: Date.parse(epoch.lostAt), what: 'lost', detail: 'the agents have no writable primary' }];
-  if (epoch.recoveryUid === null || isFromTakeover(epoch)) return [];
+  if (epoch.recoveryUid === null || isSwitchover(epoch)) return [];
   // Only `Dead…` counts. Earlier detections (unreachable, no replicas) may be transient.
   const seen = events.findLast((e) => e.phase === 'detection' && factsOf(e).failureType?.startsWith('Dead'));
   const at = seen?.at ?? startOf(epoch);
@@ -151,6 +151,15 @@ const hooksElsewhere = (events: readonly ShownEvent[], epoch: EpochReport | unde
     : [`  hooks run on Orchestrator's raft leader, which was ${leader}: agent failovers there shows them`];
 };
 
+/** Orchestrator calls a hook again for as long as its cause lasts. The first call stands for all. */
+const linesOf = (timeline: readonly TimelineEntry[]): readonly string[] => {
+  const steps = Map.groupBy(timeline, (entry) => (entry.what.startsWith('hook ') ? stepText(entry) : entry));
+  return [...steps.values()].flatMap(([first, ...repeats]) => {
+    if (first === undefined) return [];
+    return repeats.length === 0 ? line(first) : `${line(first)} (${repeats.length + 1} times)`;
+  });
+};
+
 export const timelineText = (
   {
     timeline,
@@ -158,4 +167,4 @@ export const timelineText = (
   }: { readonly timeline: readonly TimelineEntry[]; readonly events: readonly ShownEvent[] },
   epoch: EpochReport | undefined,
   known: EpochsReport | undefined,
-): readonly string[] => [...timeline.map(line), ...hooksElsewhere(events, epoch), ...missing(epoch, known)];
+): readonly string[] => [...linesOf(timeline), ...hooksElsewhere(events, epoch), ...missing(epoch, known)];

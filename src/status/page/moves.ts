@@ -1,5 +1,5 @@
 /** The last changes of the primary as phases with durations: what the page draws as bars. Pure. */
-import { isFromTakeover } from '../../cluster/record/epochs.ts';
+import { isSwitchover } from '../../cluster/record/epochs.ts';
 import type { EpochReport } from '../../failover/history/epochs.ts';
 import { timelineOf } from '../../failover/history/timeline.ts';
 import type { OverviewMember } from '../../model/overview.ts';
@@ -44,9 +44,8 @@ const phasesOf = (start: number, ends: readonly (readonly [PhaseName, number])[]
 };
 
 const kindOf = (epoch: EpochReport): Move['kind'] => {
-  if (epoch.elected === 'failover' || epoch.elected === 'switchover') return epoch.elected;
-  if (isFromTakeover(epoch)) return 'switchover';
-  return epoch.recoveryUid === null ? 'other' : 'failover';
+  if (isSwitchover(epoch)) return 'switchover';
+  return epoch.elected === 'failover' || epoch.recoveryUid !== null ? 'failover' : 'other';
 };
 
 /** `epochs`: oldest first. The first epoch of a cluster moved nothing. */

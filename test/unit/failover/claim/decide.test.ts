@@ -253,6 +253,25 @@ describe('the claimant', () => {
     expect(decide({ local: open }).kind).toBe('close');
   });
 
+  it('records the recovery of a crashed primary that is back read-only as a failover, with the precautions of a takeover', () => {
+    const servers = [seen('i-1', undefined, { readOnly: true })];
+    const recoveries = [recovery('r1', 'i-1', 'i-2', { kind: 'takeover' })];
+    const outage = {
+      epoch: 1,
+      cause: 'closed',
+      since: by.now.mono,
+      causeSince: by.now.mono,
+      hasFailed: true,
+    } as const;
+    const election = { elects: 'backstop', hearsPrimary: true, hasSeenPrimary: true, outage } as const;
+    const decision = decideRole({ ...inputOf({ recoveries, servers }), election });
+    expect(decision.kind === 'create' && JSON.parse(decision.entry.value)).toMatchObject({
+      reason: 'recovery of i-1 (10.0.0.1)',
+      takeover: true,
+      unplanned: true,
+    });
+  });
+
   it('is in the group', () => {
     const input = inputOf({});
     const members = known(by.members(by.ids, { 'i-2': 'gone' }), by.now);

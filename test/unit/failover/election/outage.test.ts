@@ -175,3 +175,21 @@ describe('an operator’s ban on failover holds the vote back', () => {
     expect(votesAt(by.silent('i-1'), more)).toBe(second);
   });
 });
+
+it('an outage remembers that the server was down, when that is back read-only', () => {
+  const hasFailedAfter = (...reports: readonly JsonObject[]) => {
+    let tracked: Tracked | undefined;
+    for (const report of reports) {
+      const look = { at: by.now, self: 'i-2', service: 'mysql', own: replica, askedAt: 0 };
+      tracked = trackElection(tracked, {
+        ...look,
+        peers: [telling(report)],
+        roles: known(recordOf(), by.now),
+      });
+    }
+    return tracked?.election.outage?.hasFailed;
+  };
+  expect(hasFailedAfter({ down: true }, {}, { readOnly: true })).toBe(true);
+  expect(hasFailedAfter({ readOnly: false }, {}, { readOnly: true })).toBeUndefined();
+  expect(hasFailedAfter({ down: true }, { readOnly: false }, { readOnly: true })).toBeUndefined();
+});

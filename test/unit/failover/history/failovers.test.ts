@@ -27,6 +27,36 @@ describe('hooks', () => {
     ]);
   });
 
+  it('that moved no primary get one line, before the failover', () => {
+    const noise = Array.from({ length: 16 }, (_, n) =>
+      event(pastTen(60_000 + n), 'detection', { ...recovery, RECOVERY_UID: `n${n}` }),
+    );
+    const lines = text([...hooks, ...noise], [second]);
+    expect(lines[0]).toMatch(
+      /^Orchestrator has called 16 hooks that moved no primary, .* agent failovers --hooks$/,
+    );
+    expect(lines.slice(2)).toEqual(text(hooks, [second]));
+    const all = groupFailovers([...hooks, ...noise], [second]);
+    expect(failoversText(all, epochs(), { allHooks: true }).match(/^n\d+ /gm)).toHaveLength(16);
+    expect(failoversJson(all).failovers).toHaveLength(17);
+  });
+
+  it('of a recovery without a successor are shown while its server is the primary', () => {
+    const stuck = (host: string) =>
+      event(pastTen(60_000), 'pre', { ...recovery, RECOVERY_UID: 'stuck', FAILED_HOST: host });
+    expect(text([...hooks, stuck('10.0.0.2')], [second]).at(-1)).toContain('hook pre');
+    expect(text([...hooks, stuck('10.0.0.1')], [second])[0]).toContain('1 hook that moved no primary');
+  });
+
+  it('that are repeated before a recovery are counted', () => {
+    const again = [0, 500].map((ms) =>
+      event(pastTen(ms), 'detection', { ...recovery, RECOVERY_UID: `d${ms}` }),
+    );
+    expect(text([...again, ...hooks]).filter((line) => line.includes('hook detection'))).toEqual([
+      expect.stringMatching(/\(3 times\)$/),
+    ]);
+  });
+
   it('a detection stands alone when no recovery of the same server followed soon', () => {
     const lone = event(pastTen(0), 'detection', { ...recovery, RECOVERY_UID: 'd0', FAILED_HOST: '10.0.0.9' });
     const early = event(pastTen(-600_001), 'detection', { ...recovery, RECOVERY_UID: 'd1' });
