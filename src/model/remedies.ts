@@ -19,6 +19,10 @@ export const startAgent = 'agent config validate && systemctl start --no-block h
 /** For what ends without a person. */
 export const noAction = 'agent status --watch # no action is needed';
 
+/** Whether a remedy changes nothing. Agents of every release send remedies as commands, so the command tells. */
+export const onlyWaits = (remedy: string): boolean =>
+  /^(on \S+: )?(agent status --watch|wait\b)/.test(remedy);
+
 /** A cycle starts what is stopped, and puts a server in its role. */
 export const runCycle = 'agent once # its agent does the same in the next cycle';
 

@@ -17,7 +17,9 @@ export const withDiskWork = (
   host: Host,
   service: string,
 ): Partial<OverviewMember> => {
-  const { diskBytesPerSecond } = reportOf(host, service);
+  const { diskBytesPerSecond, diskStalled } = reportOf(host, service);
+  // The rate is an average, which still has the time before the stall.
+  if (diskStalled) return { ...row, note: 'its disk is stalled' };
   const { readOnly, lagSeconds, checkpoint } = serverReport.anyAge(host.status, service);
   const serves = row.streams ?? (readOnly === false || lagSeconds !== undefined);
   const isShown = !serves || checkpoint?.running === true;

@@ -26,7 +26,7 @@ export const groupsOf = ({ problems, members }: Pick<Overview, 'problems' | 'mem
     const consequences = group
       .filter((problem) => problem !== cause)
       .map(({ because }) => (because.startsWith(host) ? because.slice(host.length) : because));
-    // Problems come with the worst first.
+    // The problems of one cause come with the worst first.
     return [{ ...cause, severity: (group[0] ?? cause).severity, consequences: shortened(consequences) }];
   });
 };

@@ -12,6 +12,9 @@ import {
 /** For a wait without a remedy of its own. */
 export const goesOn = 'agent status --watch # the agent goes on by itself once that is so';
 
+/** For what a running agent's next cycle does. */
+export const isMended = 'agent status --watch # no action is needed: its agent is mending this';
+
 /** For a cycle whose failure is shown. */
 export const cycleAgain = 'agent once # after you have corrected that; the agent also keeps trying';
 

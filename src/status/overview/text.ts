@@ -33,6 +33,9 @@ const versionsOf = ({ parts }: OverviewMember, { writerless }: Overview): string
   return versioned.map(({ service, version }) => (writerless ? `${service} ${version}` : version)).join(', ');
 };
 
+const rolesOf = ({ parts, formerPrimary }: OverviewMember): string =>
+  formerPrimary ? 'former primary' : parts.map(({ role }) => role).join(', ');
+
 /** A pass that waits lists every stage with its reasons. */
 const mostDoing = 200;
 
@@ -49,7 +52,7 @@ export const diskText = (member: OverviewMember): string => {
 const table: readonly Column[] = [
   ['HOST', ({ name, self }) => (self ? `${name} *` : name)],
   ['ADDRESS', ({ address }) => address ?? ''],
-  ['ROLE', ({ parts }) => parts.map(({ role }) => role).join(', ')],
+  ['ROLE', rolesOf],
   ['STATE', ({ state }) => state],
   ['LAG', ({ lagSeconds }) => (lagSeconds === undefined ? '' : `${lagSeconds} s`)],
   ['VERSION', versionsOf],

@@ -34,7 +34,9 @@ export const Card = ({ place: { member, column, row }, source, stale, withZone }
     >
       <div class="head">
         <h3>{name}</h3>
-        {parts[0] !== undefined && <span class="role">{parts[0].role}</span>}
+        {parts[0] !== undefined && (
+          <span class="role">{member.formerPrimary ? 'former primary' : parts[0].role}</span>
+        )}
       </div>
       <p class="state">
         <Mark of={health} />

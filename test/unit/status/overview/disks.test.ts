@@ -43,3 +43,11 @@ it("a primary's disk shows progress only during the checkpoint before a switchov
     }).members.find(({ primary }) => primary)?.diskBytesPerSecond;
   expect([shown(true), shown(false)]).toEqual([1e8, undefined]);
 });
+
+it('a stalled disk shows no rate', () => {
+  const server = { diskStalled: true, diskBytesPerSecond: 632_115, lagSeconds: null };
+  const status = { serving: { primary: false, replica: false } };
+  const row = overviewIn({ hosts: { 'i-2': { server, status } } }).members[1];
+  expect(row).toMatchObject({ note: 'its disk is stalled' });
+  expect(row).not.toHaveProperty('diskBytesPerSecond');
+});
