@@ -11,6 +11,7 @@ import { type FencePorts, type FenceResult, fenceServer } from './failover/guard
 import { serverKiller } from './failover/guard/kill.ts';
 import { unrenewed } from './failover/lease/terms.ts';
 import { systemClock } from './host/clock/system.ts';
+import { markFenced } from './host/events/fence-marks.ts';
 import { sqlFence } from './host/fence/sql.ts';
 import { withStopFence } from './host/fence/stop.ts';
 import { tmpfsLease } from './host/lease/tmpfs.ts';
@@ -39,7 +40,8 @@ const fenceMs = 1_400;
 
 type Answer = readonly [code: 0 | 1, line: string];
 
-const file = tmpfsLease(process.argv[2] ?? runtimeDirectory);
+const runtime = process.argv[2] ?? runtimeDirectory;
+const file = tmpfsLease(runtime);
 const clock = systemClock();
 const sql = mysql2Sql(clock);
 const fence = sqlFence(sql);
@@ -68,9 +70,12 @@ const fenceExpired = async (): Promise<Answer> => {
   const ports = {
     clock,
     fence: withStopFence(fence, { clock, units, processes }),
-    kill: serverKiller(units, processes),
+    kill: serverKiller(units, processes, undefined, () =>
+      markFenced(runtime, guarded, { by: 'kill', cause: 'unattended' }),
+    ),
   };
   const { by, because, ms, wasOpen } = await fenceServer(guarded, ports, fenceMs);
+  if (by === 'stop') markFenced(runtime, guarded, { by, cause: 'unattended' });
   const why = unrenewed(Math.max(0, since.mono - Math.max(end, file.renewal()?.end ?? 0)));
   if (by === 'nothing') return [1, `${service} could not be fenced: ${because}; ${why}`];
   // The agent may reactivate only a server that it fenced, not one that an operator had made read-only.

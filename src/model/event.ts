@@ -13,6 +13,20 @@ export const eventKinds = [
   'repair',
 ] as const;
 
+/** Why the process before ended. `stopped`: in order, by somebody's request or by itself. `all-hosts-lost` is of the whole cluster. */
+export type RestartCause =
+  | 'stopped'
+  | 'settings'
+  | 'switchover'
+  | 'fence'
+  | 'crash'
+  | 'watchdog'
+  | 'out-of-memory'
+  | 'timeout'
+  | 'reboot'
+  | 'host-lost'
+  | 'all-hosts-lost';
+
 export interface ClusterEvent {
   /** The same on every host that records this event. */
   readonly id: string;
@@ -33,6 +47,10 @@ export interface ClusterEvent {
   readonly outcome?: string | undefined;
   readonly exitCode?: number | undefined;
   readonly endedAt?: number | undefined;
+  /** Of a restart: one of `RestartCause`, or another of a newer agent. Absent if it is not known. */
+  readonly cause?: string | undefined;
+  /** With the cause `host-lost`: the last sign of life before it. */
+  readonly downSince?: number | undefined;
 }
 
 /** Each kind has its own limit, so that a service that keeps crashing displaces no command. */
@@ -65,6 +83,9 @@ const decodeEvent = (value: { readonly [K in keyof ClusterEvent]?: unknown } | n
       outcome: line(value.outcome, 32),
       exitCode: whole(value.exitCode),
       endedAt: whole(value.endedAt),
+      // These come last, so that a copy with them sorts before an older agent's, which has dropped them.
+      cause: line(value.cause, 32),
+      downSince: whole(value.downSince),
     },
   ];
 };

@@ -25,6 +25,29 @@ export interface UnitState {
   readonly exitCode?: number;
 }
 
+/** How the run of a unit before its present one ended. */
+export interface UnitEnd {
+  /** systemd's `Result`, or `host-lost` if the host went down without stopping the unit. */
+  readonly result: string;
+  /** ms since the Unix epoch. For `host-lost`: the last sign of that run. */
+  readonly at: number;
+  /** The host has booted since. */
+  readonly isBeforeBoot: boolean;
+  /** Of that run; empty if it is not known. */
+  readonly invocation: string;
+}
+
+/** Why the agent has ended a server's process. `unattended`: the lease expired while no agent ran. */
+export type FenceCause = 'switchover' | 'fence' | 'unattended';
+
+/** The last time that a fence ended a unit's process. */
+export interface FenceMark {
+  /** The invocation that it ended. */
+  readonly start: string;
+  readonly by: 'stop' | 'kill';
+  readonly cause: FenceCause;
+}
+
 /** What systemd would run for a unit: each command with its arguments in one line. */
 export interface UnitCommands {
   readonly load: LoadState;

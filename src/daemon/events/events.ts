@@ -5,7 +5,6 @@ import { rm } from 'node:fs/promises';
 import type { Clock } from '../../host/clock/port.ts';
 import { eventPlaces, readEvents, readSpool } from '../../host/events/spool.ts';
 import { saveInBackground } from '../../host/files/background.ts';
-import type { Units } from '../../host/units/port.ts';
 import { repeat } from '../../lib/poll.ts';
 import type { AgentConfig, Paths } from '../../model/config.ts';
 import type { ClusterEvent, eventKinds, KnownEvents } from '../../model/event.ts';
@@ -13,21 +12,20 @@ import type { Facts } from '../../model/facts.ts';
 import type { Log } from '../../model/log.ts';
 import type { PeerAnswer } from '../../model/peer.ts';
 import { lastKnown } from '../../model/reading.ts';
-import type { AgentState, LoadedRecord } from '../../model/state.ts';
 import type { Peers } from '../../providers/peers/port.ts';
 import type { Alert } from '../../status/alerts/log.ts';
-import { alertEvents, recordEvents, rejectionEvents, startText } from '../../status/events/derived.ts';
+import { alertEvents, recordEvents, rejectionEvents } from '../../status/events/derived.ts';
+import { allHostsLost } from '../../status/events/restarts.ts';
 import type { RunningAgent } from '../agent.ts';
 import type { View } from '../http/view-port.ts';
 import { EventLog } from './log.ts';
+import { Starts, type StartsDeps } from './starts.ts';
 
-export interface EventsDeps {
+export interface EventsDeps extends StartsDeps {
   readonly clock: Clock;
   readonly log: Log;
   readonly paths: Pick<Paths, 'state' | 'runtime'>;
-  readonly version: string;
   readonly agent: Pick<RunningAgent, 'config' | 'facts' | 'status'>;
-  readonly service: { readonly units: Pick<Units, 'states'> };
   readonly peers: (config: AgentConfig) => Peers;
   readonly alerts: () => readonly Alert[] | undefined;
   /** Emits `repair` with the summary of each one that a cycle has made. */
@@ -54,7 +52,7 @@ export class Events {
   #savedDigest: string | undefined;
   #saving: Promise<void> | undefined;
   #observed: { readonly facts?: Facts; readonly alerts?: readonly Alert[] | undefined } = {};
-  readonly #loaded = new Map<string, LoadedRecord>();
+  readonly #starts: Starts;
   /** By peer, the log's count of news when it was last asked with success. */
   readonly #exchanged = new Map<string, number>();
 
@@ -62,7 +60,7 @@ export class Events {
     this.#deps = deps;
     this.#limits = { signal, deadlineMs: askMs };
     this.#places = eventPlaces(deps.paths);
-    this.record({ kind: 'restart', summary: `the agent started (${deps.version})` });
+    this.#starts = new Starts(deps, signal);
     deps.repairs?.on('repair', (summary: string) => this.record({ kind: 'repair', summary }));
   }
 
@@ -79,7 +77,8 @@ export class Events {
   }
 
   async step(): Promise<void> {
-    await this.#collect();
+    this.#collect();
+    await this.#collectStarts();
     const answering = this.#deps.agent.facts?.peers.filter(({ status }) => status !== undefined) ?? [];
     // A peer that was away may have news of which it could tell nobody.
     for (const id of this.#exchanged.keys())
@@ -93,14 +92,14 @@ export class Events {
   async report(): Promise<KnownEvents | undefined> {
     const { facts, status } = this.#deps.agent;
     if (facts === undefined || status === undefined) return undefined;
-    await this.#collect();
+    this.#collect();
     const unanswered = await this.#exchange(facts.peers);
     return { events: this.#log.events, unanswered };
   }
 
   /** A command that has just ended here is in the answer. */
   async answer(digest: string): Promise<unknown> {
-    await this.#collect();
+    this.#collect();
     return this.#log.answer(digest);
   }
 
@@ -108,7 +107,17 @@ export class Events {
     return { ...view, events: () => this.report(), eventsForPeer: (digest) => this.answer(digest) };
   }
 
-  async #collect(): Promise<void> {
+  /** Only in a step: it reads the journal, for which no peer and no command should wait. */
+  async #collectStarts(): Promise<void> {
+    const { facts, status } = this.#deps.agent;
+    if (facts === undefined || status === undefined) return;
+    this.#log.add(await this.#starts.take(facts.state, status.instance, (id) => this.#log.has(id)));
+    const hosts = [status, ...facts.peers].map(({ instance }) => instance);
+    this.#log.add(allHostsLost(this.#log.events, hosts).filter(({ id }) => !this.#log.has(id)));
+    this.#collect();
+  }
+
+  #collect(): void {
     const { facts, status } = this.#deps.agent;
     if (facts === undefined || status === undefined) return;
     const { instance, incarnation } = status;
@@ -121,12 +130,10 @@ export class Events {
     if (facts !== this.#observed.facts || alerts !== this.#observed.alerts) {
       this.#observed = { facts, alerts };
       const record = lastKnown(facts.roles)?.value;
-      const starts = await this.#starts(facts.state, instance);
       this.#log.add([
         ...(record === undefined ? [] : recordEvents(record, incarnation)),
         ...alertEvents(alerts ?? []),
         ...rejectionEvents(facts.state, instance),
-        ...starts,
       ]);
     }
     // Is not waited for, because the disk may be full or stalled. The peers get the events anyway, and a later step tries again.
@@ -155,28 +162,6 @@ export class Events {
       ...orphans.map((event) => ({ ...event, outcome: 'unknown' })),
     ]);
     return files.filter(({ isFinal }) => isFinal).map(({ path }) => path);
-  }
-
-  /** The state names each process of a service that the agent has started or found. systemd knows since when it runs, and why. */
-  async #starts({ loaded }: AgentState, instance: string): Promise<readonly ClusterEvent[]> {
-    const names = Object.keys(loaded).filter(
-      (name) => name.endsWith('.service') && loaded[name]?.invocation !== this.#loaded.get(name)?.invocation,
-    );
-    if (names.length === 0) return [];
-    const units = await this.#deps.service.units.states(names, this.#limits).catch(() => []);
-    return units.flatMap((unit) => {
-      const record = loaded[unit.name];
-      const before = this.#loaded.get(unit.name);
-      if (record === undefined || record.invocation === before?.invocation) return [];
-      this.#loaded.set(unit.name, record);
-      const id = `start/${instance}/${record.invocation}`;
-      const isCurrent = unit.invocation === record.invocation && unit.startedAt !== undefined;
-      if ((!isCurrent && before === undefined) || this.#log.events.some((event) => event.id === id))
-        return [];
-      // Until the main process runs, systemd still gives the time of the previous start.
-      const at = isCurrent && unit.sub !== 'start-pre' ? unit.startedAt : this.#deps.clock.now().wall;
-      return { id, at, kind: 'restart', instance, summary: startText(unit, record, before) };
-    });
   }
 
   async #save(finalFiles: readonly string[]): Promise<void> {

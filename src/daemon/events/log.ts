@@ -30,6 +30,10 @@ export class EventLog {
     return this.#digest;
   }
 
+  has(id: string): boolean {
+    return this.#events.some((event) => event.id === id);
+  }
+
   add(events: unknown): void {
     const decoded = decodeEvents(events);
     if (decoded.length === 0) return;

@@ -8,6 +8,7 @@ import { serverKiller } from '../../failover/guard/kill.ts';
 import { type RenewalDeps, requestRenewal } from '../../failover/guard/renewal.ts';
 import type { PolledServer } from '../../failover/guard/writable-watch.ts';
 import { Prober, type ProberDeps } from '../../failover/guard/write-probe.ts';
+import { markFenced } from '../../host/events/fence-marks.ts';
 import { lastReadingBy } from '../../host/fence/last-reading.ts';
 import { sqlFence } from '../../host/fence/sql.ts';
 import { withStopFence } from '../../host/fence/stop.ts';
@@ -80,7 +81,9 @@ export const guardOf = (
   const fencingPorts = {
     clock,
     fence: withStopFence(sqlFence(sql), adapters),
-    kill: serverKiller(units, processes, lastReadingBy(sql)),
+    kill: serverKiller(units, processes, lastReadingBy(sql), (server) =>
+      markFenced(runtime, server, { by: 'kill', cause: 'fence' }),
+    ),
   };
   const terms = defaultTerms;
   const file = tmpfsLease(runtime);
@@ -106,7 +109,11 @@ export const guardOf = (
         // Uses `latest`, because an inherited lease may expire before the first pass ends.
         return requestRenewal(guarded, latest, deps, terms.deadlineMs);
       },
-      fenceServer: (guarded) => fenceServer(guarded, fencingPorts, terms.closeMs),
+      fenceServer: async (guarded) => {
+        const result = await fenceServer(guarded, fencingPorts, terms.closeMs);
+        if (result.by === 'stop') markFenced(runtime, guarded, { by: 'stop', cause: 'fence' });
+        return result;
+      },
       noteClosed: async (closed) => {
         await state.update(withFencedNote(closed));
         file.removeClosed();

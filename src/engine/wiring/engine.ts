@@ -1,9 +1,10 @@
 /** Connects the phases of a cycle to their adapters: inspect, plan, apply, remember. */
 
 import { isDeepStrictEqual } from 'node:util';
-import { describeTicketHolder } from '../../cluster/restarts/tickets.ts';
+import { describeTurn } from '../../cluster/restarts/wait.ts';
 import { holdersToRemember, votersToRemember } from '../../cluster/voters/remembered.ts';
 import { serverKiller } from '../../failover/guard/kill.ts';
+import { markFenced } from '../../host/events/fence-marks.ts';
 import { lastReadingBy } from '../../host/fence/last-reading.ts';
 import { sqlFence } from '../../host/fence/sql.ts';
 import { withStopFence } from '../../host/fence/stop.ts';
@@ -16,9 +17,12 @@ import { type AgentConfig, defaultParallelStages } from '../../model/config.ts';
 import { OperatorError } from '../../model/errors.ts';
 import type { Facts } from '../../model/facts.ts';
 import { givenSecrets } from '../../model/journal-excerpt.ts';
+import type { Fenceable } from '../../model/lease.ts';
 import type { MemberList } from '../../model/membership.ts';
+import { runtimeDirectory } from '../../model/places.ts';
 import { type Known, lastKnown } from '../../model/reading.ts';
 import type { AgentState } from '../../model/state.ts';
+import type { FenceMark } from '../../model/units.ts';
 import type { RoleStore } from '../../providers/role-store/port.ts';
 import { makeExecutors } from '../apply/executors/index.ts';
 import { applyPlan } from '../apply/run.ts';
@@ -118,14 +122,20 @@ const limitOf = ({
   ),
 });
 
+const isSwitchingOver = (facts: Facts | undefined): boolean =>
+  facts !== undefined &&
+  (facts.switchover !== undefined || facts.peers.some(({ status }) => status?.switchover !== undefined));
+
 export const createEngine = (options: EngineOptions): Engine => {
   const { adapters, state, config } = options;
   const { clock, files, units, seenUnits, packages, users, processes } = adapters;
   let planned: Facts | undefined;
+  const markEnded = (server: Fenceable, by: FenceMark['by']): void =>
+    markFenced(runtimeDirectory, server, { by, cause: isSwitchingOver(planned) ? 'switchover' : 'fence' });
   const executors = makeExecutors({
     ...adapters,
     fence: withStopFence(sqlFence(adapters.sql), adapters),
-    kill: serverKiller(units, processes, lastReadingBy(adapters.sql)),
+    kill: serverKiller(units, processes, lastReadingBy(adapters.sql), (server) => markEnded(server, 'kill')),
     poolers: options.poolers,
     closeSessions: sessionCloser(adapters.sql, clock),
     cloud: options.ports.cloud,
@@ -141,7 +151,11 @@ export const createEngine = (options: EngineOptions): Engine => {
       planned = facts;
       const { state: before, at } = facts;
       const { watchedSince } = options;
-      const turn = describeTicketHolder(facts, lastKnown(facts.identity)?.value.instance);
+      const turn = describeTurn(
+        facts,
+        lastKnown(facts.identity)?.value.instance ?? '',
+        config.timing.restartIntervalMs,
+      );
       const plan = makePlan({ desired, current, state: before, at, grants, turn, watchedSince });
       return heldByPause(plan, before.pause, at);
     },
@@ -150,6 +164,8 @@ export const createEngine = (options: EngineOptions): Engine => {
       const faults = onBoundary === undefined ? {} : { onBoundary };
       const onStep = (event: StepEvent): void => {
         if (event.phase === 'begun') doing?.(`${event.stage}: ${describeStep(event.step)}`);
+        if (event.phase === 'begun' && event.step.kind === 'server.close' && event.step.stop)
+          markEnded(event.step, 'stop');
         if (event.phase === 'done' && event.step.logged) options.onLogged?.(event.step.because);
         if (event.phase === 'done' && event.step.event) options.onRepaired?.(event.step.event);
       };

@@ -5,14 +5,21 @@ import type { Processes } from '../../host/processes/port.ts';
 import { isStartRunning, killStart } from '../../host/units/kill-start.ts';
 import type { Units } from '../../host/units/port.ts';
 import { OperatorError } from '../../model/errors.ts';
+import type { Fenceable } from '../../model/lease.ts';
 import { hasEnded } from '../../model/units.ts';
 import type { FencePorts } from './fence.ts';
 
 /** Reads what the kill will erase, and returns what keeps that reading. */
 type LastReading = (...args: Parameters<FencePorts['kill']>) => Promise<() => void>;
 
+/** `onKilled` is called only if the server still ran. */
 export const serverKiller =
-  (units: Units, processes: Processes, read?: LastReading): FencePorts['kill'] =>
+  (
+    units: Units,
+    processes: Processes,
+    read?: LastReading,
+    onKilled?: (server: Fenceable) => void,
+  ): FencePorts['kill'] =>
   async (server, limits) => {
     const { unit, start } = server;
     const brief = { ...limits, deadlineMs: limits.deadlineMs / 2 };
@@ -20,10 +27,14 @@ export const serverKiller =
     // A stopped server writes nothing. A restarted one is read-only, and may be in the middle of crash recovery.
     if (hasEnded(seen, start)) return;
     const keep = await read?.(server, limits);
+    const killed = (): void => {
+      keep?.();
+      onKilled?.(server);
+    };
     // This is sent even after the deadline. systemd is asked only where the start's processes cannot be found.
-    if (killStart(unit, start)) return keep?.();
+    if (killStart(unit, start)) return killed();
     const result = await processes.run(['systemctl', 'kill', '--signal=KILL', '--', unit], {}, limits);
-    if (succeeded(result)) return keep?.();
+    if (succeeded(result)) return killed();
     throw new OperatorError(
       'failed',
       `systemctl kill ${unit}: ${complaint(result)}`,

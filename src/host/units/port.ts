@@ -1,6 +1,6 @@
 /** The port for querying and controlling systemd units. */
 import type { CallContext } from '../../model/call.ts';
-import type { UnitCommands, UnitState } from '../../model/units.ts';
+import type { UnitCommands, UnitEnd, UnitState } from '../../model/units.ts';
 
 export interface JobResult {
   /** systemd's job result: done, canceled, timeout, failed, dependency, skipped. */
@@ -34,4 +34,6 @@ export interface Units {
   journal(unit: string, lines: number, ctx: CallContext): Promise<readonly string[]>;
   /** When the unit last logged the text, if it did. Rejects if the search did not finish. Absent where no log is kept. */
   lastLogged?(unit: string, search: LogSearch, ctx: CallContext): Promise<number | undefined>;
+  /** How the run before this invocation ended. Undefined if there was none, or the log does not tell. Absent where no log is kept. */
+  endBefore?(unit: string, invocation: string, ctx: CallContext): Promise<UnitEnd | undefined>;
 }

@@ -100,6 +100,7 @@ export const shareQueries = (units: Units, clock: Pick<Clock, 'now'>): SharedUni
     daemonReload: around(units.daemonReload.bind(units)),
     journal: units.journal.bind(units),
     ...(units.lastLogged && { lastLogged: units.lastLogged.bind(units) }),
+    ...(units.endBefore && { endBefore: units.endBefore.bind(units) }),
   };
   return {
     units: acting,

@@ -6,6 +6,7 @@ import type { Processes } from '../processes/port.ts';
 import type { Bus } from './bus.ts';
 import { commandsByBus, showByBus } from './bus-show.ts';
 import { showCommands } from './commands.ts';
+import { endBeforeBy } from './ends.ts';
 import { runJob, type Verb } from './job.ts';
 import type { Units } from './port.ts';
 import { bounded, show, systemctlBy } from './systemctl.ts';
@@ -76,5 +77,6 @@ export const systemdUnits = (processes: Processes, clock: Clock, bus?: Bus): Uni
     },
     journal,
     lastLogged: lastLoggedBy(processes),
+    endBefore: endBeforeBy(processes),
   };
 };

@@ -1,18 +1,16 @@
 /** The events that follow from what an agent keeps anyway: the role record, the alert log and its state. Pure. */
-import { isFromTakeover } from '../../cluster/record/epochs.ts';
+import { isSwitchover } from '../../cluster/record/epochs.ts';
 import { type LossVerdict, verdictOf } from '../../cluster/record/verdict.ts';
 import { type ClusterEvent, keptEvents } from '../../model/event.ts';
 import type { ClaimEntry, RoleRecord, VotersEntry } from '../../model/roles.ts';
-import type { AgentState, LoadedRecord } from '../../model/state.ts';
-import type { UnitState } from '../../model/units.ts';
+import type { AgentState } from '../../model/state.ts';
 import type { Alert } from '../alerts/log.ts';
 
 const moveText = (claim: ClaimEntry, before: ClaimEntry | undefined): string => {
   const to = claim.holder.instance;
   if (before === undefined) return `${to} became the first primary`;
   if (before.holder.instance === to) return `${to} became the primary again`;
-  const isPlanned = claim.elected === 'switchover' || isFromTakeover(claim);
-  return `${isPlanned ? 'switchover' : 'failover'} from ${before.holder.instance} to ${to}`;
+  return `${isSwitchover(claim) ? 'switchover' : 'failover'} from ${before.holder.instance} to ${to}`;
 };
 
 const lossTexts: { readonly [K in LossVerdict['kind']]: string } = {
@@ -82,15 +80,3 @@ export const rejectionEvents = ({ rejected = {} }: AgentState, instance: string)
     instance,
     summary: `${stage} did not come up with the changed ${changed.join(', ')}`,
   }));
-
-/** `before` is what the unit's previous process had loaded, if this agent saw one. */
-export const startText = (
-  unit: UnitState,
-  loaded: LoadedRecord,
-  before: LoadedRecord | undefined,
-): string => {
-  // systemd counts its own restarts, and begins again at a start that was asked for. A fence ends a server too.
-  if (unit.restarts > 0) return `${unit.name} had ended, and was restarted`;
-  if (before === undefined) return `${unit.name} started`;
-  return `${unit.name} restarted${before.cold === loaded.cold ? '' : ' with changed settings'}`;
-};

@@ -13,6 +13,7 @@ export const eventsReport = (events: readonly ClusterEvent[], complete: boolean)
     ...event,
     at: iso(event.at),
     endedAt: event.endedAt === undefined ? undefined : iso(event.endedAt),
+    downSince: event.downSince === undefined ? undefined : iso(event.downSince),
   })),
 });
 

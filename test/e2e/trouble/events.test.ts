@@ -18,7 +18,7 @@ import { untilWhole } from '../../support/postgresql/cluster.ts';
 
 const yaml = hurried(withoutOrchestrator(agentYaml), 'cycle: 6s', 'discovery: 4s');
 const paused = /agent pause --reason 'new disk' \(by alice\): ok/;
-const crashed = /mariadb.service had ended/;
+const crashed = /mariadb.service started: it had crashed/;
 const failedOver = /failover from/;
 let cluster: Cluster;
 let primary: Host;
@@ -52,7 +52,7 @@ it("keeps the journal's JSON", async () => {
 
 it("lists a server's crash", async () => {
   await one.run(['systemctl', 'kill', '--signal=KILL', 'mariadb']);
-  await expectHistory(other, /agent resume.*had ended/s);
+  await expectHistory(other, /agent resume.*had crashed/s);
   await untilWhole(cluster.hosts);
 });
 

@@ -1,5 +1,6 @@
 /** The events that follow from the role record and the alert log. */
 import { expect, it } from 'vitest';
+import { lastFailover } from '../../../../src/cluster/record/epochs.ts';
 import { alertEvents, recordEvents } from '../../../../src/status/events/derived.ts';
 import * as by from '../../../support/builders/mysql.ts';
 
@@ -25,6 +26,15 @@ it('tells failovers from switchovers, and leaves out a claim that was never acti
     'i-1, i-2, i-3 joined the voters',
     'i-4 joined and i-2 left the voters',
   ]);
+});
+
+it('a crash is a failover, although the old primary was back read-only before the claim', () => {
+  const record = by.record({
+    writers: [by.writerEntry(1, 'i-1'), by.writerEntry(2, 'i-2', { takeover: true, unplanned: true })],
+    opened: [1, 2].map(by.openedEntry),
+  });
+  expect(recordEvents(record, 'one')[1]?.summary).toBe('failover from i-1 to i-2 (epoch 2)');
+  expect(lastFailover(record)?.epoch).toBe(2);
 });
 
 it('an alert and its end are two events, and a failover is not listed twice', () => {

@@ -1,0 +1,31 @@
+/**
+ * Notes that a fence has ended a server's process, which systemd cannot tell from a crash or from anybody's stop. Only `agent events`
+ * reads this. The files are in memory, so no disk holds a fence up.
+ */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Fenceable } from '../../model/lease.ts';
+import type { FenceMark } from '../../model/units.ts';
+
+const pathOf = (runtime: string, unit: string): string => join(runtime, `fenced-${unit}`);
+
+/** Never throws. */
+export const markFenced = (
+  runtime: string,
+  { unit, start }: Pick<Fenceable, 'unit' | 'start'>,
+  how: Omit<FenceMark, 'start'>,
+): void => {
+  try {
+    writeFileSync(pathOf(runtime, unit), JSON.stringify({ start, ...how }), { mode: 0o600 });
+  } catch {
+    // The event then names no fence.
+  }
+};
+
+export const readFenceMark = (runtime: string, unit: string): FenceMark | undefined => {
+  try {
+    return JSON.parse(readFileSync(pathOf(runtime, unit), 'utf8'));
+  } catch {
+    return undefined;
+  }
+};
