@@ -29,6 +29,8 @@ export interface OverviewMember {
   readonly health: Outcome;
   /** The role record names this member as the primary. */
   readonly primary?: true;
+  /** It does not answer, and was the primary when it last did. `parts` has the role that it is to take. */
+  readonly formerPrimary?: true;
   /** Instance of the member that it replicates from, or of its leader. */
   readonly follows?: string;
   /** Data flows from `follows` now. */
@@ -189,7 +191,7 @@ export interface Overview {
   readonly maintenance?: readonly OverviewMaintenance[];
   /** Worth knowing, and no problem. */
   readonly remarks?: readonly string[];
-  /** The worst first. */
+  /** The most useful first: by the worst that follows from each cause, and what a person can end before what can only be watched. */
   readonly problems: readonly Problem[];
   /** What this host's agent is doing, during its first cycle or a long one. */
   readonly doing?: string;

@@ -40,6 +40,8 @@ export interface ClaimEntry {
   readonly reason: string;
   /** The claim follows a takeover, which may have made the holder writable first. Release f010111 records that only in `reason`. */
   readonly takeover?: boolean;
+  /** With `takeover`: nobody asked for one. The old primary had failed, and was back read-only. It is only shown. */
+  readonly unplanned?: true;
   /** The cluster began with existing data. The binary logs do not hold all of it, even if they look complete. */
   readonly adopted?: boolean;
   /** The terms of the holder's lease, by which its successor waits. Release f010111 wrote none. */

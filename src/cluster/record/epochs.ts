@@ -42,6 +42,11 @@ export const beganWithData = (record: RoleRecord | undefined): boolean =>
 export const isFromTakeover = ({ takeover, reason }: Pick<ClaimEntry, 'takeover' | 'reason'>): boolean =>
   takeover ?? /^(orphaned )?takeover from /.test(reason);
 
+/** Whether the primary was moved on request, and not because it had failed. */
+export const isSwitchover = (
+  claim: Pick<ClaimEntry, 'takeover' | 'reason' | 'elected' | 'unplanned'>,
+): boolean => claim.elected === 'switchover' || (isFromTakeover(claim) && claim.unplanned !== true);
+
 /** The newest activation that moved the primary to another host without a switchover. */
 export const lastFailover = (record: RoleRecord): ActivationEntry | undefined => {
   const activations = new Map(record.opened.map((entry) => [entry.epoch, entry]));
@@ -50,7 +55,7 @@ export const lastFailover = (record: RoleRecord): ActivationEntry | undefined =>
     .toSorted((a, b) => a.epoch - b.epoch);
   const last = claims.findLast((claim, index) => {
     const hasMoved = index > 0 && claims[index - 1]?.holder.instance !== claim.holder.instance;
-    return hasMoved && claim.elected !== 'switchover' && !isFromTakeover(claim);
+    return hasMoved && !isSwitchover(claim);
   });
   return last && activations.get(last.epoch);
 };

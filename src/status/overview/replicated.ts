@@ -16,6 +16,7 @@ import { type DurabilityEvaluation, evaluateClusterDurability } from './durabili
 import { remarksOf } from './durability-remarks.ts';
 import { equipmentProblems, settingWarnings } from './equipment.ts';
 import type { ClusterEvaluation, Host, OverviewInput } from './input.ts';
+import { replacingText, silenceText } from './lost-primary.ts';
 import { pendingSwitchoverText } from './pending-switchover.ts';
 import { evaluatePremises, type PremisesEvaluation } from './premises.ts';
 import { asReader } from './readers.ts';
@@ -38,7 +39,12 @@ type ClusterSummary = Pick<
 >;
 
 /** A host that reaches no majority may itself be the one that is cut off. */
-const withoutWrites = (primary: Server, servers: readonly Server[], voters: number): ClusterSummary => {
+const withoutWrites = (
+  input: OverviewInput,
+  primary: Server,
+  servers: readonly Server[],
+  voters: number,
+): ClusterSummary => {
   const { name, status } = primary.host;
   if (status?.serving?.silent === 'slow')
     return {
@@ -52,13 +58,12 @@ const withoutWrites = (primary: Server, servers: readonly Server[], voters: numb
     return { serves: undefined, sentence, problems: [] };
   }
   const why =
-    status === undefined
-      ? `the agent of the primary ${name} does not answer, and without it that server goes read-only within seconds`
-      : `the primary ${name} is ${primary.row.state}`;
+    status === undefined ? silenceText(input, primary.host) : `the primary ${name} is ${primary.row.state}`;
+  const others = servers.filter((one) => one !== primary && !one.row.readReplica).map(({ host }) => host);
   return {
     serves: false,
     survives: false,
-    sentence: `No server is known to take writes: ${why}.`,
+    sentence: `No server is known to take writes: ${why}.${replacingText(input, others)}`,
     problems: [],
   };
 };
@@ -247,7 +252,7 @@ export const evaluateReplicated = (
     if (primary === undefined || durability === undefined || premises === undefined)
       return withoutPrimary(input, top?.holder.instance);
     if (!primary.serves)
-      return { ...withoutWrites(primary, servers, voting.length), problems: banProblems(input, primary) };
+      return { ...withoutWrites(input, primary, servers, voting.length), problems: banProblems(input, primary) };
     return withWrites(
       primary,
       replicas,

@@ -6,6 +6,7 @@ import { maxLagSeconds } from '../../model/verdict.ts';
 import type { Finding } from './causes.ts';
 import { isDiskStalled } from './disks.ts';
 import { type Host, type OverviewInput, partsOf } from './input.ts';
+import { isFormerPrimary } from './lost-primary.ts';
 import {
   down,
   errant,
@@ -91,6 +92,7 @@ export const replicaOf = (
 ): Server => {
   const parts = partsAs(host, service, primary === undefined ? service : 'replica');
   const server = { host, serves: false, sound: false, problems: [] };
+  if (isFormerPrimary(input, host, service)) return { ...server, row: { parts, formerPrimary: true } };
   if (host.status === undefined || primary === undefined) return { ...server, row: { parts } };
   const lagSeconds = lagBehind(host, service, primary);
   const filled = lagSeconds === undefined ? filling(host, service) : undefined;

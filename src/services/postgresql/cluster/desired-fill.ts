@@ -102,6 +102,17 @@ finish
 `;
 };
 
+/** For `agent events`. A member's first data replaces nothing. */
+const replacementText = (
+  { input, observed }: Pass,
+  how: Pick<Fill, 'method' | 'keeps'>,
+): string | undefined => {
+  if (memberOf(observed)?.phase !== 'member') return undefined;
+  return how.method === 'rewind'
+    ? `${input.service} is rewound to where the primary's history left its own`
+    : `${input.service} is rebuilt: its data is ${how.keeps ? 'moved aside' : 'deleted'}, and copied anew`;
+};
+
 export const orderWants = (
   pass: Pass,
   how: Pick<Fill, 'method' | 'keeps' | 'saves'>,
@@ -125,8 +136,9 @@ export const orderWants = (
   };
   const why = `this server ${how.method === 'rewind' ? 'is rewound' : 'gets a copy'}: ${because}`;
   const { step } = writeStep(pass, memberPlacesOf(input).order, `${JSON.stringify(next)}\n`, why);
+  const event = replacementText(pass, how);
   return [
-    { kind: 'do', step: { ...step, logged: true } },
+    { kind: 'do', step: { ...step, logged: true, ...(event && { event }) } },
     untilServer(pass, 'its data is replaced', because),
   ];
 };

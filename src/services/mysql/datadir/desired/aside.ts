@@ -162,7 +162,9 @@ export const giveUpWants = (
     return [
       waitFor('local', "the other agents can read this host's new status", ['the other agents'], asked),
     ];
-  const last = [note(input.service, 'rebuild', { notes: notesOver(input, facts, order) }, asked)];
+  const { step } = note(input.service, 'rebuild', { notes: notesOver(input, facts, order) }, asked);
+  const event = `${input.service} is rebuilt: its data is ${order.discards ? 'deleted' : 'moved aside'}, and fetched anew`;
+  const last: readonly Want[] = [{ kind: 'do', step: { ...step, event } }];
   return untilGivenUp(input, facts, observed, state, { discards: order.discards, last });
 };
 
