@@ -120,7 +120,7 @@ const withBroken = (change: Change, broken: readonly RecordedPremise[]): LossVer
     };
   return {
     kind: 'may-be-lost',
-    because: causesOf(broken),
+    because: `${causesOf(broken)}${returned?.cancelled ? '; clients had also killed or cancelled commits that waited' : ''}`,
     ...(transactions && { transactions }),
     ...(saved && { saved }),
     broken,

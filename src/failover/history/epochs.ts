@@ -1,6 +1,7 @@
 /**
  * The role record's epochs, with what this host and its peers know of each. `agent failovers` merges them with the hooks.
  */
+import { serverIn } from '../role/server-report.ts';
 import { type LossVerdict, verdictOf } from '../../cluster/record/verdict.ts';
 import { formerAddressOf } from '../../cluster/voters/listed.ts';
 import type { Facts } from '../../model/facts.ts';
@@ -59,10 +60,19 @@ const effectsOf = (facts: Facts, epoch: number): EpochReport['effects'] => {
   return [...Object.entries(own).map(([name, record]) => ({ name, ...record })), ...others];
 };
 
+/** The instances whose servers replicate now. */
+const replicasIn = ({ identity, published, peers }: Facts): readonly string[] =>
+  [
+    { instance: lastKnown(identity)?.value.instance ?? '', services: published },
+    ...peers.map(({ instance, status }) => ({ instance, services: status?.services })),
+  ]
+    .filter(({ services }) => serverIn(services).lagSeconds !== undefined)
+    .map(({ instance }) => instance);
+
 const epochReport = (facts: Facts, entry: ClaimEntry): EpochReport => {
   const record = lastKnown(facts.roles)?.value;
   const opened = record?.opened.find((o) => o.epoch === entry.epoch);
-  const verdict = record && verdictOf(record, entry);
+  const verdict = record && verdictOf(record, entry, replicasIn(facts));
   const address = formerAddressOf(facts, entry.holder.instance);
   return {
     epoch: entry.epoch,

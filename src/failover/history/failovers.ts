@@ -1,6 +1,6 @@
 /** The report of `agent failovers`: one block for each recovery or epoch, with all that this host knows of it, in order. */
 
-import type { LossVerdict } from '../../cluster/record/verdict.ts';
+import { type LossVerdict, lossSummary } from '../../cluster/record/verdict.ts';
 import { counted } from '../../lib/style.ts';
 import { factsOf, showEndpoint } from '../hooks/events/decode.ts';
 import type { EpochReport, EpochsReport } from './epochs.ts';
@@ -116,19 +116,13 @@ const head = (f: Failover, epochs: readonly EpochReport[]): string => {
   return [f.uid, f.type || 'unknown', f.cluster, moved, epoch].filter((part) => part !== '').join('  ');
 };
 
-const verdictText = ({ kind, transactions }: LossVerdict): string =>
-  ({
-    'nothing-lost': 'nothing acknowledged was lost',
-    'may-be-lost': `up to these transactions may be lost: ${transactions}`,
-    unknown: 'whether anything acknowledged was lost is not known',
-  })[kind];
-
 const verdictLines = ({ verdict }: Failover): readonly string[] => {
   if (verdict === undefined) return [];
   const { because, saved } = verdict;
-  const label = verdict.kind === 'nothing-lost' ? 'never acknowledged' : 'possibly acknowledged';
+  const doubted = verdict.onlyIfCancelled === undefined ? 'possibly acknowledged' : 'acknowledged only if cancelled';
+  const label = verdict.kind === 'nothing-lost' ? 'never acknowledged' : doubted;
   const file = saved && `  ${label}: ${saved.transactions}; saved on ${saved.instance} in ${saved.file}`;
-  return [...(file === undefined ? [] : [file]), `  verdict: ${verdictText(verdict)}; ${because}`];
+  return [...(file === undefined ? [] : [file]), `  verdict: ${lossSummary(verdict)}; ${because}`];
 };
 
 const block = (failover: Failover, known: EpochsReport | undefined): string => {

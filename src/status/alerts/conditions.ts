@@ -1,7 +1,8 @@
 /** What is worth an alert, as one host sees it. The texts leave the cluster, so they quote no server and no program. Pure. */
+import { isAccepted } from '../../model/premise.ts';
 import { quorumOf } from '../../cluster/members/digest.ts';
-import { activationOf, lastFailover } from '../../cluster/record/epochs.ts';
-import { verdictOf } from '../../cluster/record/verdict.ts';
+import { activationOf, isSwitchover, lastFailover } from '../../cluster/record/epochs.ts';
+import { type LossVerdict, lossSummary, verdictOf } from '../../cluster/record/verdict.ts';
 import { newestVoters } from '../../cluster/voters/listed.ts';
 import { counted } from '../../lib/style.ts';
 import { freeRatioOf, lowFreeRatio } from '../../model/disk-space.ts';
@@ -78,8 +79,8 @@ const failover = (view: HostView): readonly Condition[] => {
     .slice(-2)
     .map(({ holder }) => nameOf(view, holder.instance));
   const [isComplete, startedAt] = [last.handover?.kind === 'complete', Date.parse(last.at)];
-  const isCancellable = last.handover?.kind === 'complete' && last.handover.cancellable;
-  const kept = isCancellable
+  const isQualified = last.handover?.kind === 'complete' && (last.handover.cancellable || last.handover.broken);
+  const kept = isQualified
     ? 'It has every commit that a replica had received.'
     : 'No acknowledged commit was lost.';
   const commits = isComplete ? kept : 'The last commits may be lost.';
@@ -90,7 +91,7 @@ const failover = (view: HostView): readonly Condition[] => {
       severity: isComplete ? 'warning' : 'critical',
       summary: `The primary failed over from ${from} to ${to}. ${commits}`,
       remedy: 'agent failovers',
-      holds: overview.outcome === 'pass' || overview.survives === true ? false : undefined,
+      holds: overview.outcome === 'pass' || overview.survives === true || overview.failsOver ? false : undefined,
       ...eventAt(view, last.epoch, startedAt),
     },
   ];
@@ -101,38 +102,50 @@ const verdictMs = 600_000;
 /** Nothing undoes a loss, so its alert ends by time, ms. */
 const lossAlertMs = 86_400_000;
 
+/** Undefined if the verdict is no news. `move`: "the failover to orders-2". */
+const lossNews = (
+  verdict: LossVerdict,
+  isCancelled: boolean,
+  move: string,
+): Pick<Condition, 'severity' | 'summary'> | undefined => {
+  const unaccepted = verdict.broken?.filter((one) => !isAccepted(one)).map(({ name }) => name) ?? [];
+  if (verdict.kind === 'may-be-lost' && (isCancelled || unaccepted.length > 0)) {
+    const why = isCancelled
+      ? 'clients had killed or cancelled commits that waited for a replica'
+      : `a premise was broken (${unaccepted.join(', ')})`;
+    return { severity: 'critical', summary: `Commits may be lost in ${move}: ${why}.` };
+  }
+  if (verdict.onlyIfCancelled !== undefined)
+    return { severity: 'warning', summary: `After ${move}, ${lossSummary(verdict)}.` };
+  return verdict.kind === 'unknown' && verdict.broken === undefined
+    ? { severity: 'warning', summary: `It is not known whether ${move} lost commits: the old primary has not reported.` }
+    : undefined;
+};
+
 /** Verdicts that stay unknown, or that turn out worse than the failover's own alert has said. */
 const losses = (view: HostView): readonly Condition[] => {
   const { record, wall } = view;
   const newest = record?.writers.slice(-10) ?? [];
   return newest.flatMap((claim): readonly Condition[] => {
     const { epoch, holder } = claim;
-    const [opened, returned] = [
-      record && activationOf(record, epoch),
-      record?.returned?.find((one) => one.epoch === epoch),
-    ];
-    if (record === undefined || opened === undefined) return [];
-    const kind = verdictOf(record, claim)?.kind;
-    const due =
-      kind === 'unknown' ? Date.parse(opened.at) + verdictMs : Date.parse(returned?.at ?? opened.at);
-    const isNews = kind === 'unknown' || (kind === 'may-be-lost' && opened.handover?.kind === 'complete');
-    if (!isNews || (kind === 'unknown' && wall < due) || wall - due > lossAlertMs) return [];
-    const failed = `the failover to ${nameOf(view, holder.instance)}`;
-    const summary = returned?.cancelled
-      ? `Commits may be lost in ${failed}: clients had killed or cancelled commits that waited for a replica.`
-      : `Commits may be lost in ${failed}, if a client killed or cancelled one while it waited for a replica.`;
+    const opened = record && activationOf(record, epoch);
+    const verdict = record && verdictOf(record, claim);
+    if (opened === undefined || verdict === undefined) return [];
+    const returned = record?.returned?.find((one) => one.epoch === epoch);
+    const isOpen = verdict.kind === 'unknown';
+    const due = isOpen ? Date.parse(opened.at) + verdictMs : Date.parse(returned?.at ?? opened.at);
+    const move = `the ${isSwitchover(claim) ? 'switchover' : 'failover'} to ${nameOf(view, holder.instance)}`;
+    const news = lossNews(verdict, returned?.cancelled === true, move);
+    const wasTold = !isOpen && opened.handover?.kind !== 'complete' && verdict.broken === undefined;
+    if (news === undefined || wasTold || (isOpen && wall < due) || wall - due > lossAlertMs) return [];
     return [
       {
         key: `loss/${view.incarnation}/${epoch}`,
         kind: 'loss',
-        severity: returned?.cancelled ? 'critical' : 'warning',
-        summary:
-          kind === 'unknown'
-            ? `It is not known whether ${failed} lost commits: the old primary has not reported.`
-            : summary,
+        ...news,
         remedy: 'agent failovers',
         holds: undefined,
-        ...eventAt(view, kind === 'unknown' ? 1 : 2, due),
+        ...eventAt(view, isOpen ? 1 : 2, due),
       },
     ];
   });

@@ -1,6 +1,6 @@
 /** The events that follow from what an agent keeps anyway: the role record, the alert log and its state. Pure. */
 import { isSwitchover } from '../../cluster/record/epochs.ts';
-import { type LossVerdict, verdictOf } from '../../cluster/record/verdict.ts';
+import { type LossVerdict, lossSummary, verdictOf } from '../../cluster/record/verdict.ts';
 import { type ClusterEvent, keptEvents } from '../../model/event.ts';
 import type { ClaimEntry, RoleRecord, VotersEntry } from '../../model/roles.ts';
 import type { AgentState } from '../../model/state.ts';
@@ -37,7 +37,8 @@ const primaryEvents = (record: RoleRecord, incarnation: string): readonly Cluste
     const returned = record.returned?.find((entry) => entry.epoch === epoch);
     const verdict = returned && verdictOf(record, claim);
     if (returned === undefined || verdict === undefined) return [move];
-    const back = `the primary before epoch ${epoch} has reported: ${lossTexts[verdict.kind]}`;
+    const isQualified = verdict.onlyIfCancelled !== undefined || verdict.broken !== undefined;
+    const back = `the primary before epoch ${epoch} has reported: ${isQualified ? lossSummary(verdict) : lossTexts[verdict.kind]}`;
     return [move, event('returned', back, returned.at, before?.holder.instance)];
   });
 };
