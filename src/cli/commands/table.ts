@@ -117,6 +117,11 @@ export const table: readonly CommandEntry[] = [
     summary: "replace this replica's data with a fresh copy",
     load: () => import('./rebuild.ts'),
   },
+  {
+    name: 'compare',
+    summary: "prove that the replicas have the primary's data",
+    load: () => import('./compare.ts'),
+  },
   { name: 'drill', summary: 'rehearse a failover, simulated or live', load: () => import('./drill.ts') },
   {
     name: 'orchestrator',

@@ -7,6 +7,7 @@ it.for([
   ['upgrade --yes', 'postgresql/upgrades.md'],
   ['upgrade --check', 'set the option backup'],
   ['cutover', 'agent switchover'],
+  ['compare', 'pg_amcheck'],
 ] as const)('refuses agent %s, and says what to do instead', async ([line, remedy]) => {
   const host = testHost();
   onTestFinished(() => host.remove());
