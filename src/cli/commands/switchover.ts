@@ -81,7 +81,7 @@ export const command: Command = {
     flag('yes', 'start the switchover'),
     flag(
       'force',
-      "disconnect clients that would block the switchover, skip PostgreSQL's checkpoint, give up slots without a copy, and let Orchestrator's takeover accept a backlog",
+      "disconnect clients that would block the switchover, skip PostgreSQL's checkpoint, give up slots without a copy, accept a target whose data differs, and let Orchestrator's takeover accept a backlog",
     ),
     timeoutOption('switchover'),
   ],
