@@ -6,6 +6,7 @@ import { agentYaml, hurried, layCluster, withoutOrchestrator } from '../../../la
 import { agent, overviewOf, sql, untilAnswered, untilConverged } from '../../../lab/cluster/look.ts';
 import { signalServer } from '../../../lab/cluster/server.ts';
 import { cluster, shareCluster } from '../../../lab/cluster/shared.ts';
+import { primaryHostOf } from '../../../lab/cluster/standing.ts';
 import { operate, stepsWith } from '../../support/journey/steps.ts';
 import { patiently, untilWhole } from '../../support/postgresql/cluster.ts';
 
@@ -87,8 +88,9 @@ step('a later comparison ends the difference, and a switchover prefers the equal
 
 step('a primary that crashes inside a MyISAM insert compares itself, and is no target', async () => {
   const crashed = primary;
-  await sql(crashed, 'CREATE TABLE crm.old (id INT PRIMARY KEY, v CHAR(200)) ENGINE=MyISAM');
-  const insert = "USE crm; INSERT INTO old SELECT seq, IF(seq = 20000, SLEEP(600), 'x') FROM seq_1_to_30000";
+  await sql(crashed, 'DROP DATABASE IF EXISTS crm; CREATE DATABASE shop');
+  await sql(crashed, 'CREATE TABLE shop.old (id INT PRIMARY KEY, v CHAR(200)) ENGINE=MyISAM');
+  const insert = "USE shop; INSERT INTO old SELECT seq, IF(seq = 20000, SLEEP(600), 'x') FROM seq_1_to_30000";
   const inserting = sql(crashed, insert).catch(String);
   const sleeping = "SELECT COUNT(*) FROM information_schema.processlist WHERE state = 'User sleep'";
   await expect.poll(() => sql(crashed, sleeping), patiently).toBe('1');
@@ -100,11 +102,11 @@ step('a primary that crashes inside a MyISAM insert compares itself, and is no t
       one,
       ['status'],
       1,
-      `${crashed.name}: its data differs from the primary's in crm.old`,
+      `${crashed.name}: its data differs from the primary's in shop.old`,
       90_000,
     ),
   );
-  await untilAnswered(one, ['switchover', '--to', crashed.name, '--dry-run'], 4, 'crm.old', 60_000);
+  await untilAnswered(one, ['switchover', '--to', crashed.name, '--dry-run'], 4, 'shop.old', 60_000);
   primary = crashed;
 });
 
@@ -112,12 +114,11 @@ step('a rebuild ends the difference, and the schedule compares the new data', as
   const rebuilt = primary;
   const schedule = { services: { mysql: { options: { compare: { every: '1d' } } } } };
   await operate(rebuilt, 'rebuild --yes --anyway');
-  await findRoles();
-  await sql(primary, 'ALTER TABLE crm.old ENGINE=InnoDB');
+  await sql(await primaryHostOf(cluster.hosts), 'ALTER TABLE shop.old ENGINE=InnoDB');
   await untilAnswered(rebuilt, ['status'], 0, 'would be survived', 90_000);
   await rebuilt.writeFile('/etc/hostkeel/conf.d/compare.yaml', JSON.stringify(schedule));
   await rebuilt.run(['systemctl', 'reload', 'hostkeel']);
   const remarks = async () =>
     (await overviewOf(one))?.remarks?.find((line) => line.startsWith('agent compare'));
-  await expect.poll(remarks, patiently).toContain(rebuilt.name);
+  await expect.poll(remarks, { ...patiently, timeout: 60_000 }).toContain(rebuilt.name);
 });
