@@ -10,6 +10,7 @@ const order = [
     'fleet',
     'image',
     'upgrade',
+    'compare',
     'moving-in',
     'backup',
     'daemon',
@@ -205,9 +206,11 @@ describe('architecture', () => {
   });
 
   it("a service's files are imported only by services, and by folders that are named after it", () => {
-    expect(imports(outside('services/', 'moving-in/.*/'), files('services/.*/'))).toEqual([]);
+    expect(imports(outside('services/', 'moving-in/.*/', 'compare/mysql/'), files('services/.*/'))).toEqual(
+      [],
+    );
     expect(imports(files('moving-in/(?!mysql/).*/'), files('services/(?!postgresql/).*/'))).toEqual([]);
-    expect(imports(files('moving-in/mysql/'), files('services/(?!mysql/).*/'))).toEqual([]);
+    expect(imports(files('(moving-in|compare)/mysql/'), files('services/(?!mysql/).*/'))).toEqual([]);
     expect(containing(files('services/[^/]+$'), /^export (type )?(\*|\{[^}]*\}) from/m)).toEqual([]);
   });
 

@@ -6,6 +6,7 @@
 import { errantOf } from '../../engine/profile/bind.ts';
 import type { ServicePorts } from '../../engine/profile/profile.ts';
 import { backlogOf, goneMeanwhile, noCheckpoint } from '../../failover/switchover/blockers.ts';
+import { differenceOf } from '../../failover/switchover/comparison.ts';
 import { decideSwitchover } from '../../failover/switchover/decide.ts';
 import { answerTo, failureOf, progressOf } from '../../failover/switchover/progress.ts';
 import { type SwitchoverReport, switchoverReport } from '../../failover/switchover/report.ts';
@@ -154,7 +155,7 @@ export class Switchover implements SwitchoverControl {
     const [{ mono }, done] = [clock.now(), inquirer.checkpoint(plan)];
     const isBrief = await Promise.race([done, clock.sleep(briefMs)]);
     // A new slot's copy takes some seconds.
-    if (isBrief && (how.takesBacklog || this.#slotLoss(plan).length === 0)) return undefined;
+    if (isBrief && (how.takesBacklog || this.#losses(plan).length === 0)) return undefined;
     const refusal = this.#isUnderWay(how);
     if (refusal !== undefined) return switchoverReport(refusal);
     const begun = { plan, mono, checkpointSince: mono };
@@ -242,18 +243,18 @@ export class Switchover implements SwitchoverControl {
     return { facts, own, errant, ...(target === undefined ? {} : { target }) };
   }
 
-  #slotLoss(plan: SwitchoverPlan): readonly Objection[] {
+  #losses(plan: SwitchoverPlan): readonly Objection[] {
     const { facts, status: own } = this.#deps.agent;
-    return facts && own ? slotLossOf(plan, { facts, own }) : [];
+    return facts && own ? [...differenceOf(plan, { facts, own }), ...slotLossOf(plan, { facts, own })] : [];
   }
 
-  /** The plan, unless it would lose a slot, or a lock, a long statement or a backlog would stall the writes. */
+  /** The plan, unless it would lose data or a slot, or a lock, a long statement or a backlog would stall the writes. */
   async #unblocked(
     plan: SwitchoverPlan,
     { go, force, takesBacklog }: SwitchoverFlags,
   ): Promise<SwitchoverDecision> {
-    const slotLoss = this.#slotLoss(plan);
-    if (slotLoss.length > 0 && !takesBacklog) return { kind: 'refuse', reasons: slotLoss };
+    const losses = this.#losses(plan);
+    if (losses.length > 0 && !takesBacklog) return { kind: 'refuse', reasons: losses };
     const { blockers = [], behind = false } = (await this.#deps.inquirer?.ask(plan, go && force, go)) ?? {};
     const backlog = behind ? [backlogOf(plan)] : [];
     const reasons = [...(force && !go ? [] : blockers), ...(takesBacklog ? [] : backlog)];
@@ -261,7 +262,7 @@ export class Switchover implements SwitchoverControl {
     if (reasons.length > 0) return { kind: 'refuse', reasons };
     const warnings = [
       ...blockers.map(({ because }) => `${because}; that client is disconnected`),
-      ...[...backlog, ...slotLoss].map(({ because }) => because),
+      ...[...backlog, ...losses].map(({ because }) => because),
     ];
     return { ...plan, sentences: [...warnings, ...plan.sentences] };
   }

@@ -11,6 +11,7 @@ import type { Objection } from '../../model/switchover.ts';
 import { compareRanks, seriesOf } from '../election/candidates.ts';
 import { isLeaving, successorLagSeconds } from '../role/voters.ts';
 import { upgradeStatusReport } from '../upgrade/order.ts';
+import { comparisonRank } from './comparison.ts';
 import { slotsMissingAt } from './slots.ts';
 import { errantAt, publishedOf, type SwitchoverSnapshot, seenAt } from './snapshot.ts';
 
@@ -37,6 +38,7 @@ const rankOf = (snapshot: SwitchoverSnapshot, voter: Voter): readonly number[] =
   const isNew = own?.inServiceSince !== undefined && facts.at.wall - own.inServiceSince < registrationMs;
   const { wants = [], scheduled } = statuses.get(voter.instance)?.governor ?? {};
   return [
+    comparisonRank(snapshot, voter.instance),
     Number(publishedOf(snapshot, voter.instance).lacks.length > 0),
     slotsMissingAt(snapshot, writer.instance, voter.instance).length,
     -(statuses.get(voter.instance)?.notice?.time ?? Number.MAX_SAFE_INTEGER),
@@ -175,6 +177,7 @@ const unequipped = (snapshot: SwitchoverSnapshot, voter: Voter): readonly Object
     (other) =>
       other.instance !== snapshot.writer.instance &&
       lacksOf(other).length === 0 &&
+      comparisonRank(snapshot, other.instance) === 0 &&
       objection(snapshot, other).length === 0,
   );
   return lacksOf(voter).length === 0 || better === undefined

@@ -28,6 +28,7 @@ import { logExpiryStages } from './backup/desired/log-expiry.ts';
 import { rewindStages } from './backup/desired/rewind.ts';
 import { backupOf } from './backup/options.ts';
 import { check, isOpen, serving } from './checks.ts';
+import { withComparison } from './comparison/index.ts';
 import { contentStages } from './contents/desired/stages.ts';
 import { noCloneBecause } from './datadir/clones.ts';
 import { donorCommand, givesCopies, recipientUnit } from './datadir/copies.ts';
@@ -237,4 +238,4 @@ const serverProfile: Profile<MysqlOptions, Observed> = {
   },
 };
 
-export const mysqlProfile = withDeclared(withPremises(serverProfile, mysqlPremises));
+export const mysqlProfile = withDeclared(withPremises(withComparison(serverProfile), mysqlPremises));

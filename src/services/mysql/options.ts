@@ -18,6 +18,7 @@ import { tlsOption } from '../common/tls-option.ts';
 import { tuningOption } from '../common/tuning.ts';
 import { requirements } from './accounts/requirement.ts';
 import { backupProblems, backupSchema } from './backup/options.ts';
+import { compareOption } from './comparison/options.ts';
 import { declaredOptions } from './declared/options.ts';
 import { misreadProblem } from './settings/misread.ts';
 import { reservedBecause, variableName } from './settings/reserved.ts';
@@ -125,6 +126,7 @@ export const optionsSchema = z.strictObject({
   backup: backupSchema
     .optional()
     .describe(`where agent backup stores all data (${docPage('mysql/backups')})`),
+  compare: compareOption,
   source: sourceSchema
     .optional()
     .describe(

@@ -1,5 +1,5 @@
 /** What the overview says of comparisons: members that differ, those that await one, and when they were last equal. Pure. */
-import { originOf } from '../../failover/lossless/origin.ts';
+import { isStrictCluster } from '../../failover/lossless/origin.ts';
 import { type ComparisonReport, comparisonReport } from '../../failover/role/comparison-report.ts';
 import { serverReport } from '../../failover/role/server-report.ts';
 import { showDuration } from '../../lib/quantity.ts';
@@ -109,18 +109,16 @@ export const evaluateComparisons = (
   const awaited = members.flatMap((member) =>
     member.host === primary ? awaiting(member, true, replicas) : awaiting(member, false, [member]),
   );
-  // A cluster of an earlier release keeps its exit codes until a difference is found.
-  const isStrict = (originOf(lastKnown(facts.roles)?.value)?.defaults ?? 0) >= 7;
+  const findings = [
+    ...(primary === undefined ? [] : unloggedOn(primary, replicas, service)),
+    ...members.flatMap((member) => differing(member, member.host === primary)),
+    ...awaited,
+  ];
+  const isStrict = isStrictCluster(lastKnown(facts.roles)?.value);
   return {
-    problems: [
-      ...(primary === undefined ? [] : unloggedOn(primary, replicas, service)),
-      ...members.flatMap((member) => differing(member, member.host === primary)),
-      ...(isStrict ? awaited : []),
-    ],
+    problems: isStrict ? findings : [],
     warnings: [
-      ...(isStrict
-        ? []
-        : awaited.map(({ because, remedy }): Warning => ({ kind: 'limits', because, remedy }))),
+      ...(isStrict ? [] : findings.map(({ because, remedy }): Warning => ({ kind: 'limits', because, remedy }))),
       ...replicas.flatMap(incomplete),
     ],
     remarks: equalRemarks(replicas, facts.at.wall),

@@ -1,5 +1,5 @@
 /** What the overview says while a premise of lossless failover is broken (docs/premises.md). Pure. */
-import { originOf } from '../../failover/lossless/origin.ts';
+import { isStrictCluster } from '../../failover/lossless/origin.ts';
 import { premisesReport, whyDiffers } from '../../failover/premises/report.ts';
 import type { OverviewPremise, Warning } from '../../model/overview.ts';
 import { type BrokenPremise, isAccepted } from '../../model/premise.ts';
@@ -28,9 +28,6 @@ interface PremisesInput {
 }
 
 type Found = BrokenPremise & { readonly host: Host };
-
-/** From this generation of defaults on, a broken premise degrades the cluster. An older one keeps its exit codes. */
-const strictGeneration = 7;
 
 const foundIn = ({ top, service, primary, replicas }: PremisesInput): readonly Found[] => {
   const { primaryPremises } = premisesReport.anyAge(primary.host, service);
@@ -66,7 +63,7 @@ const problemOf = ({ host, because, remedy, where }: Found) => ({
 export const evaluatePremises = (input: PremisesInput): PremisesEvaluation => {
   const found = foundIn(input);
   const all = [...found, ...differingIn(input)];
-  const isStrict = (originOf(input.record)?.defaults ?? 0) >= strictGeneration;
+  const isStrict = isStrictCluster(input.record);
   const degrades = (one: Found): boolean => isStrict && !isAccepted(one);
   const first = all.find((one) => !isAccepted(one));
   return {

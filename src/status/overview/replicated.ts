@@ -10,6 +10,7 @@ import { lastKnown } from '../../model/reading.ts';
 import { docPage, noAction } from '../../model/remedies.ts';
 import { catchingUpText, evaluateBacklog } from './backlog.ts';
 import { on } from './causes.ts';
+import { evaluateComparisons } from './comparison.ts';
 import { copyToolRemarks } from './copy-tool.ts';
 import { diskRemarks, stalledDisks, withDiskWork, withHangingCommits } from './disks.ts';
 import { type DurabilityEvaluation, evaluateClusterDurability } from './durability.ts';
@@ -274,6 +275,7 @@ export const evaluateReplicated = (
       ? evaluateBacklog(input, holder, service, whole.failsOver ?? whole.survives)
       : undefined;
   const placed = hosts.filter(({ member }) => voting.includes(member.id));
+  const compared = evaluateComparisons(input, hosts, holder, service);
   return {
     ...whole,
     zoneRisks:
@@ -294,17 +296,19 @@ export const evaluateReplicated = (
       ...diskRemarks(hosts, service),
       ...sourceRemarks(holder, service),
       ...copyToolRemarks(hosts, input.details),
+      ...compared.remarks,
     ],
     rows: new Map(servers.map(({ host, row }) => [host.member.id, withDiskWork(row, host, service)])),
     problems: [
       ...stalledDisks(hosts, service),
       ...reported.flatMap(({ problems }) => problems),
       ...equipmentProblems(placed, service),
+      ...compared.problems,
       ...whole.problems,
       ...(premises?.problems ?? []),
     ],
     ...(premises && { brokenPremises: premises.broken }),
-    warnings: [...(premises?.warnings ?? []), ...settingWarnings(placed, service)],
+    warnings: [...(premises?.warnings ?? []), ...settingWarnings(placed, service), ...compared.warnings],
     covers: coveredChecks.map((check) => `${service}/${check}`),
   };
 };

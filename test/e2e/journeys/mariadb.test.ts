@@ -145,6 +145,12 @@ step('a declared user writes through the router, and the DNS name leads to the p
     .toEqual([primary.address]);
 });
 
+step('agent compare finds the members equal while clients write', async () => {
+  const [primary, one, other] = await roles();
+  expect(await operate(one, 'compare')).toContain(`${other.name} is equal to the primary ${primary.name}`);
+  await untilAnswered(primary, ['status'], 0, 'equal to the primary');
+});
+
 step('a replica makes a backup, which restores', async () => {
   const [, one, other] = await roles();
   await untilAllRead(orders, filled);

@@ -113,7 +113,7 @@ step('a primary that crashes inside a MyISAM insert compares itself, and is no t
 step('a rebuild ends the difference, and the schedule compares the new data', async () => {
   const rebuilt = primary;
   const schedule = { services: { mysql: { options: { compare: { every: '1d' } } } } };
-  await operate(rebuilt, 'rebuild --yes --anyway');
+  await operate(rebuilt, 'rebuild --yes');
   await sql(await primaryHostOf(cluster.hosts), 'ALTER TABLE shop.old ENGINE=InnoDB');
   await untilAnswered(rebuilt, ['status'], 0, 'would be survived', 90_000);
   await rebuilt.writeFile('/etc/hostkeel/conf.d/compare.yaml', JSON.stringify(schedule));

@@ -16,9 +16,12 @@ const differs = (fingerprint: string) => ({
 });
 const awaits = { server: { awaitsComparison: true } };
 
+const first = by.writerEntry(1, 'i-1', { origin: { defaults: 7, adopted: false }, lossless: { acks: 1 } });
+const roles = known(by.record({ writers: [first], opened: [by.openedEntry(1)] }), by.now);
+
 it('names the primary first where its replicas agree with each other', () => {
   const blamed = (fingerprint: string) =>
-    overviewIn({ hosts: { 'i-2': differs('f'), 'i-3': differs(fingerprint) } })
+    overviewIn({ hosts: { 'i-2': differs('f'), 'i-3': differs(fingerprint) }, facts: { roles } })
       .problems.filter(({ because }) => because.includes('crm'))
       .map(({ instance }) => instance);
   expect(blamed('f')).toEqual(['i-1', 'i-2', 'i-3']);
@@ -26,12 +29,11 @@ it('names the primary first where its replicas agree with each other', () => {
 });
 
 it('asks nothing of the reader while a comparison is awaited, and changes no exit code of an older cluster', () => {
-  const first = by.writerEntry(1, 'i-1', { origin: { defaults: 7, adopted: false }, lossless: { acks: 1 } });
-  const roles = known(by.record({ writers: [first], opened: [by.openedEntry(1)] }), by.now);
   expect(overviewIn({ hosts: { 'i-2': awaits }, facts: { roles } })).toMatchObject({
     outcome: 'degraded',
     problems: [{ instance: 'i-2', remedy: expect.stringContaining('no action is needed') }],
   });
+  expect(overviewIn({ hosts: { 'i-2': differs('f') } }).outcome).toBe('pass');
   const older = overviewIn({ hosts: { 'i-2': awaits } });
   expect([older.outcome, older.warnings?.[0]?.because]).toEqual([
     'pass',
