@@ -77,6 +77,8 @@ export interface Reasons {
     readonly because: string;
     readonly remedy?: string;
   }[];
+  /** What its checks foresee, beyond the reasons in `verdicts`. */
+  readonly forecasts?: readonly { readonly because: string; readonly remedy?: string }[];
   /** Why the newest cycle did not finish. */
   readonly failure?: string;
   /** Why nothing would fence the host's server if its agent exited. */

@@ -1,4 +1,5 @@
 /** The result of a health check, and the answer given to load balancers. */
+import type { Forecast } from './forecast.ts';
 
 export type Outcome = 'pass' | 'degraded' | 'fail' | 'unknown';
 
@@ -10,6 +11,12 @@ export type Level = 'process' | 'listen' | 'self' | 'member' | 'quorum' | 'write
  * has waited that long yet.
  */
 export type Delay = 'late' | 'slow' | 'stalled';
+
+export interface Measure {
+  readonly name: string;
+  readonly help: string;
+  readonly value: number;
+}
 
 export interface Verdict {
   readonly service: string;
@@ -47,7 +54,11 @@ export interface Verdict {
   /** The last walk of the archive did not reach its end. That changes no outcome once there is a newer backup. */
   readonly archiveGap?: true;
   /** The measured value, if the check has a metric of its own. */
-  readonly measure?: { readonly name: string; readonly help: string; readonly value: number };
+  readonly measure?: Measure;
+  /** For a check that has several metrics. */
+  readonly measures?: readonly Measure[];
+  /** The most urgent first. Unlike `warning`, every host shows them. Empty if a check that forecasts has found nothing. */
+  readonly forecasts?: readonly Forecast[];
 }
 
 /** The default limit for a replica's lag, if the client names none, s. */

@@ -4,8 +4,10 @@ import { type AnyProfile, binder } from '../engine/profile/bind.ts';
 import { withMetadataRules } from './common/instance-metadata.ts';
 import { describedProfile } from './described/index.ts';
 import * as metadata from './metadata-rules.ts';
+import { withMysqlForecasts } from './mysql/forecast/index.ts';
 import { mysqlProfile } from './mysql/index.ts';
 import { orchestratorProfile } from './orchestrator/index.ts';
+import { withPostgresqlForecasts } from './postgresql/forecast/index.ts';
 import { postgresqlMemberProfile, postgresqlProfile } from './postgresql/index.ts';
 import { bookkeeperProfile } from './pulsar/bookkeeper/index.ts';
 import { placesOf as bookiePlaces, unitName as bookieUnit } from './pulsar/bookkeeper/places.ts';
@@ -24,14 +26,16 @@ import { zookeeperProfile } from './pulsar/zookeeper/index.ts';
 import { placesOf as zookeeperPlaces, unitName as zookeeperUnit } from './pulsar/zookeeper/places.ts';
 import { routerProfile } from './router/index.ts';
 
-const postgresqlMember = binder(withMetadataRules(postgresqlMemberProfile, metadata.postgresql));
+const postgresqlMember = binder(
+  withMetadataRules(withPostgresqlForecasts(postgresqlMemberProfile), metadata.postgresql),
+);
 
 export const profiles: readonly AnyProfile[] = [
-  binder(withMetadataRules(mysqlProfile, metadata.mysql)),
+  binder(withMetadataRules(withMysqlForecasts(mysqlProfile), metadata.mysql)),
   binder(withMetadataRules(orchestratorProfile, metadata.orchestrator)),
   binder(withMetadataRules(routerProfile, metadata.router)),
   {
-    ...binder(withMetadataRules(postgresqlProfile, metadata.postgresql)),
+    ...binder(withMetadataRules(withPostgresqlForecasts(postgresqlProfile), metadata.postgresql)),
     variant: (options) =>
       String(valueAt(options, ['replication'])).toLowerCase() === 'true' ? postgresqlMember : undefined,
   },

@@ -40,7 +40,11 @@ export const foregroundAdapters = (home: string, { clock, units, output }: Progr
     machine: readOnce(linuxMachine('/')),
     // Most files need none of these three, and loading them delays the start.
     sql: {
-      query: async (...asked) => (await import('../host/sql/mysql2.ts')).mysql2Sql(clock).query(...asked),
+      query: async (...asked) => {
+        const { mysql2Sql } = await import('../host/sql/mysql2.ts');
+        const { withPostgres } = await import('../host/sql/postgres.ts');
+        return withPostgres(mysql2Sql(clock)).query(...asked);
+      },
     },
     http: {
       request: async (...asked) => (await import('../host/http/node.ts')).createHttp().request(...asked),

@@ -255,12 +255,14 @@ export class Switchover implements SwitchoverControl {
   ): Promise<SwitchoverDecision> {
     const losses = this.#losses(plan);
     if (losses.length > 0 && !takesBacklog) return { kind: 'refuse', reasons: losses };
-    const { blockers = [], behind = false } = (await this.#deps.inquirer?.ask(plan, go && force, go)) ?? {};
+    const answers = await this.#deps.inquirer?.ask(plan, go && force, go);
+    const { blockers = [], behind = false, rollbacks = [] } = answers ?? {};
     const backlog = behind ? [backlogOf(plan)] : [];
     const reasons = [...(force && !go ? [] : blockers), ...(takesBacklog ? [] : backlog)];
     reasons.push(...goneMeanwhile(plan, this.#deps.agent.facts));
     if (reasons.length > 0) return { kind: 'refuse', reasons };
     const warnings = [
+      ...rollbacks,
       ...blockers.map(({ because }) => `${because}; that client is disconnected`),
       ...[...backlog, ...losses].map(({ because }) => because),
     ];

@@ -8,6 +8,7 @@ import type { Snapshot, StatusBoard } from '../../engine/cycle/snapshot.ts';
 import type { ServicePorts } from '../../engine/profile/profile.ts';
 import type { Clock } from '../../host/clock/port.ts';
 import type { Units } from '../../host/units/port.ts';
+import { forecastWarnings } from '../../model/forecast.ts';
 import type { LeaseView } from '../../model/lease.ts';
 import type { HealthSummary, Reasons } from '../../model/peer.ts';
 import { type StageResult, scheduledRestarts, waitingStages } from '../../model/plan.ts';
@@ -92,6 +93,10 @@ export const reasonsOf = ({
   refused,
 }: AboutInput['board'] & Partial<Pick<StatusBoard, 'failure'>>): Reasons => {
   const stages = latest?.outcome.stages ?? [];
+  const forecasts = (latest?.verdicts ?? [])
+    .flatMap(forecastWarnings)
+    .slice(0, maxReasons)
+    .map(({ because, remedy }) => ({ because: cut(because), ...whole(remedy) }));
   return {
     stages: stagesOf(stages)
       .slice(0, maxReasons)
@@ -112,6 +117,7 @@ export const reasonsOf = ({
         because: cut(because),
         ...whole(remedy),
       })),
+    ...(forecasts.length > 0 && { forecasts }),
     ...(failure !== undefined && { failure: cut(failure) }),
     ...(unfenced !== undefined && { unfenced: cut(unfenced) }),
     ...(refused !== undefined && { refused: cut(refused) }),

@@ -1,10 +1,21 @@
 /** Reads what the primary and its successor have answered to an inquiry before a switchover (docs/failover.md). Pure. */
+import * as z from 'zod';
+import { showDuration } from '../../lib/quantity.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { PeerStatus } from '../../model/peer.ts';
+import { declareReport } from '../../model/report.ts';
 import { type Inquiry, type Objection, type SwitchoverPlan, stallSeconds } from '../../model/switchover.ts';
 import { diskReport } from '../disk/report.ts';
 import { serverReport, serviceOf } from '../role/server-report.ts';
 import { statusesOf } from './snapshot.ts';
+
+export const rollbacksReport = declareReport('A primary of MariaDB or MySQL before a switchover', {
+  largeTransactions: z
+    .array(z.object({ connection: z.number(), rows: z.number(), seconds: z.number(), isIdle: z.boolean() }))
+    .readonly()
+    .default([])
+    .describe('while there is an inquiry: the open transactions that have changed many rows'),
+});
 
 export interface Answers {
   /** Both have answered. An agent of an earlier release never does. */
@@ -12,9 +23,17 @@ export interface Answers {
   readonly blockers: readonly Objection[];
   /** The successor has a backlog, which disconnecting a client would not clear. */
   readonly behind: boolean;
+  /** For the plan: the transactions whose rollback would take long. They block nothing. */
+  readonly rollbacks?: readonly string[];
 }
 
 const forced = (to: string): string => `agent switchover --to ${to} --force --yes`;
+
+const rollbacksOn = (instance: string, status: PeerStatus | undefined, service: string): readonly string[] =>
+  rollbacksReport.fresh(status, service).largeTransactions.map(({ connection, rows, seconds, isIdle }) => {
+    const transaction = `${isIdle ? 'an idle' : 'a running'} transaction, open for ${showDuration(seconds * 1_000)}`;
+    return `connection ${connection} on ${instance} has changed ${rows.toLocaleString('en')} rows in ${transaction}: unless it ends first, it is rolled back, and writes may stall until that is done`;
+  });
 
 export const answersTo = ({ id, from, to }: Inquiry, facts: Facts, own: PeerStatus): Answers => {
   const statuses = statusesOf({ facts, own });
@@ -28,10 +47,12 @@ export const answersTo = ({ id, from, to }: Inquiry, facts: Facts, own: PeerStat
       because: `${instance} could not ${what}: ${found}`,
       remedy: `wait until that has ended, or disconnect it: ${forced(to)}`,
     }));
+  const rollbacks = rollbacksOn(from, statuses.get(from), serviceOf(own) ?? '');
   return {
     complete: foundOn(from) !== undefined && foundOn(to) !== undefined,
     blockers: [...objections(from, 'become read-only'), ...objections(to, 'apply the last commits')],
     behind: answerOf(to)?.behind === true,
+    ...(rollbacks.length > 0 && { rollbacks }),
   };
 };
 

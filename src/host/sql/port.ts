@@ -14,7 +14,11 @@ export interface SqlTls {
 
 /** With `tls`, nothing is sent to a server that is not verified. */
 export type SqlEndpoint =
-  | (SqlTarget & { readonly user?: string })
+  | (SqlTarget & {
+      readonly user?: string;
+      /** PostgreSQL's default_transaction_read_only is left as clients have it, so that the session can read it. */
+      readonly keepsReadOnly?: true;
+    })
   | {
       /** Absent: MySQL's. */
       readonly protocol?: WireProtocol | undefined;

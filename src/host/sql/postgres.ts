@@ -16,14 +16,22 @@ type Local = Extract<SqlEndpoint, { readonly socket: string }>;
 /** PostgreSQL names its socket by its port. */
 const portOf = (socket: string): number => Number(/^\.s\.PGSQL\.(\d+)$/.exec(basename(socket))?.[1]);
 
-const overSocket = ({ socket, user = 'postgres', database = 'postgres', replication }: Local) => ({
+const overSocket = ({
+  socket,
+  user = 'postgres',
+  database = 'postgres',
+  replication,
+  keepsReadOnly,
+}: Local) => ({
   host: dirname(socket),
   port: portOf(socket),
   user,
   database,
   password: () => Promise.reject(new Error('pg_hba.conf demands a password')),
   ssl: false,
-  options: superuserSession,
+  options: keepsReadOnly
+    ? superuserSession.replace('-c default_transaction_read_only=off', '')
+    : superuserSession,
   ...(replication && { replication: 'database' }),
 });
 

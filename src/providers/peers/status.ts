@@ -57,6 +57,9 @@ const isConfiguration: Check = (v) =>
   (v.unapplied === undefined || hasTexts(v.unapplied, 'state', 'because')) &&
   [v.waitsFor, v.rejection, v.failure].every(isAbsentOr(isText));
 
+const areForecasts: Check = (v) =>
+  Array.isArray(v) && v.every((one) => hasTexts(one, 'because') && isAbsentOr(isText)(one.remedy));
+
 /** Fields that are only displayed. An invalid one is dropped, and the rest of the answer still counts. */
 const shown: { readonly [K in 'about' | 'reasons' | 'serving']: Check } = {
   about: (v) =>
@@ -79,6 +82,7 @@ const shown: { readonly [K in 'about' | 'reasons' | 'serving']: Check } = {
     isAbsentOr(isConfiguration)(v.configuration) &&
     Array.isArray(v.stages) &&
     v.stages.every((stage) => hasTexts(stage, 'name', 'reason') && isAbsentOr(isText)(stage.remedy)) &&
+    isAbsentOr(areForecasts)(v.forecasts) &&
     Array.isArray(v.verdicts) &&
     v.verdicts.every(
       (verdict) =>

@@ -5,6 +5,7 @@ import * as z from 'zod';
 import { managedByAgent } from '../../config/profiles.ts';
 import type { ProfileInput } from '../../engine/profile/profile.ts';
 import { docPage } from '../../model/remedies.ts';
+import { forecastsOption } from '../common/forecast/option.ts';
 import { memory, port } from '../common/options.ts';
 import { packageList } from '../common/packages.ts';
 import { waiveOption } from '../common/premises/option.ts';
@@ -103,6 +104,7 @@ export const optionsSchema = z.strictObject({
     .describe('with replication: a new cluster copies and follows this server until agent cutover'),
   disk_failover: diskFailoverOption,
   tuning: tuningOption,
+  forecasts: forecastsOption,
   max_backlog: maxBacklogOption,
   waive: waiveOption,
   maintenance_window: windowOption,

@@ -93,9 +93,7 @@ export const linesOf = (
           ]
         : []),
     ],
-    ident: [placesOf(input).own.owner, ...(replication || input.options.backup ? ['root'] : [])].map(
-      (user) => `hostkeel "${user}" ${superuser}`,
-    ),
+    ident: [placesOf(input).own.owner, 'root'].map((user) => `hostkeel "${user}" ${superuser}`),
   };
 };
 

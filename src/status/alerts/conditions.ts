@@ -6,6 +6,7 @@ import { type LossVerdict, lossSummary, verdictOf } from '../../cluster/record/v
 import { newestVoters } from '../../cluster/voters/listed.ts';
 import { counted } from '../../lib/style.ts';
 import { freeRatioOf, lowFreeRatio } from '../../model/disk-space.ts';
+import { highestUrgency, urgencyCodes } from '../../model/forecast.ts';
 import type { Overview } from '../../model/overview.ts';
 import type { RoleRecord } from '../../model/roles.ts';
 import type { Verdict } from '../../model/verdict.ts';
@@ -38,7 +39,8 @@ export interface Condition extends Pick<Alert, 'key' | 'summary' | 'remedy' | 's
     | 'source'
     | 'backup'
     | 'configuration'
-    | 'disk';
+    | 'disk'
+    | 'forecast';
   readonly severity: 'warning' | 'critical';
   /** Undefined: an alert may neither fire nor end. */
   readonly holds: boolean | undefined;
@@ -235,6 +237,26 @@ const lostLedgers = ({ service, measure }: Verdict): Condition => ({
   holds: measure && measure.value > 0,
 });
 
+/** A forecast's reason names tables and accounts, so only the check's figures are sent. */
+const ofForecasts = (view: HostView, verdict: Verdict): readonly Condition[] => {
+  const { service, check, outcome, found, forecasts = [] } = verdict;
+  const host = nameOf(view, view.self);
+  const level = (severity: Condition['severity'], state: string, least: number): Condition => ({
+    key: `${check}/${service}/${view.self}/${severity}`,
+    kind: 'forecast',
+    severity,
+    service,
+    instance: view.self,
+    summary: `The check ${service}/${check} on ${host} ${state} (${found}).`,
+    remedy: `agent check ${service} # on ${host}`,
+    holds: outcome === 'unknown' ? undefined : highestUrgency(forecasts) >= least,
+  });
+  return [
+    level('warning', 'foresees trouble', urgencyCodes.ahead),
+    level('critical', 'finds that writes fail, or soon will', urgencyCodes.near),
+  ];
+};
+
 const ofVerdict = (view: HostView, verdict: Verdict): readonly Condition[] => {
   const { service, check, outcome, found } = verdict;
   const host = nameOf(view, view.self);
@@ -262,6 +284,7 @@ const ofVerdict = (view: HostView, verdict: Verdict): readonly Condition[] => {
     ];
   }
   if (isDescribed) return [];
+  if (verdict.forecasts !== undefined) return ofForecasts(view, verdict);
   if (check === 'copies') return [lostLedgers(verdict)];
   if (check === 'durability') {
     const { durability, members, outcome: health } = view.overview;

@@ -13,6 +13,7 @@ import type { Outcome } from '../../model/verdict.ts';
 import { evaluateAlone } from './alone.ts';
 import { type Cause, type Finding, withCauses } from './causes.ts';
 import { evaluateConfiguration } from './configuration.ts';
+import { forecastsOn } from './forecasts.ts';
 import {
   type ClusterEvaluation,
   type Host,
@@ -246,6 +247,7 @@ export const overviewOf = (input: OverviewInput): Overview => {
   const warned = [
     ...input.details.verdicts.flatMap(({ warning }) => warning ?? []),
     ...hosts.flatMap(volumeWarnings),
+    ...hosts.flatMap((host) => forecastsOn(host, input)),
   ];
   if (input.here?.alone === true && self !== undefined)
     return { ...aloneOverview(input, self, services), ...(warned.length === 0 ? {} : { warnings: warned }) };

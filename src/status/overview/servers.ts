@@ -1,5 +1,6 @@
 /** Each database server beside the recorded primary: what it does now, and what is wrong with that. Pure. */
 
+import { refusalChecks } from '../../model/forecast.ts';
 import type { OverviewMember } from '../../model/overview.ts';
 import { endLag } from '../../model/remedies.ts';
 import { maxLagSeconds } from '../../model/verdict.ts';
@@ -52,6 +53,9 @@ export const primaryOf = (host: Host, service: string, input: OverviewInput): Se
   const row = { primary: true, parts: partsAs(host, service, 'primary'), ...(lease && { lease }) } as const;
   const server = { host, serves: false, sound: false, problems: [] };
   if (status === undefined) return { ...server, row };
+  // The failing check is listed among the host's problems, with the cause and the remedy.
+  if (status.serving?.primary !== false && refusalChecks.some((name) => failsCheck(host, service, name)))
+    return { ...server, row: { ...row, state: 'refusing writes' } };
   if (status.serving?.full === true)
     return {
       ...server,

@@ -3,6 +3,7 @@ import { columns } from '../../lib/columns.ts';
 import { showDuration } from '../../lib/quantity.ts';
 import { counted, type Style } from '../../lib/style.ts';
 import type { Exit } from '../../model/errors.ts';
+import { forecastWarnings } from '../../model/forecast.ts';
 import type { Outcome, Verdict } from '../../model/verdict.ts';
 import { printable } from '../overview/text.ts';
 
@@ -53,15 +54,25 @@ const detail = (v: Verdict, style: Style): readonly string[] =>
     ? []
     : [
         `${shownOutcome(v.outcome, style)} ${v.service}/${v.check}: ${printable(v.because)}`,
+        ...(v.remedy !== undefined && v.forecasts !== undefined ? [`  remedy: ${printable(v.remedy)}`] : []),
         `  does not prove: ${v.doesNotProve}`,
       ];
 
-/** A table of all, then the reasons of those that did not pass. */
+const warnings = (v: Verdict, style: Style): readonly string[] =>
+  forecastWarnings(v).flatMap(({ because, remedy }) => [
+    `${style.warn('warning')} ${v.service}/${v.check}: ${printable(because)}`,
+    `  remedy: ${printable(remedy)}`,
+  ]);
+
+/** A table of all, then the reasons of those that did not pass, and what the checks foresee. */
 export const checkText = (report: CheckReport, style: Style): string => {
   const { verdicts } = report;
   if (verdicts.length === 0) return 'no check was made: no service has one here\n';
   const head = ['CHECK', 'LEVEL', 'OUTCOME', 'EXPECTED', 'FOUND', 'TOOK'].map(style.strong);
-  const reasons = verdicts.flatMap((v) => detail(v, style));
+  const reasons = [
+    ...verdicts.flatMap((v) => detail(v, style)),
+    ...verdicts.flatMap((v) => warnings(v, style)),
+  ];
   const passed = verdicts.filter((v) => v.outcome === 'pass').length;
   return `${[
     ...columns([head, ...verdicts.map((v) => row(v, style))]),

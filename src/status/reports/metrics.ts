@@ -1,4 +1,5 @@
 /** Formats metrics as Prometheus text: one prefix, base units, few labels. Numeric state codes are never reused. */
+import { highestUrgency } from '../../model/forecast.ts';
 import type { Verdict } from '../../model/verdict.ts';
 
 export interface Sample {
@@ -44,7 +45,8 @@ export const verdictSample = (verdicts: readonly Verdict[]): Sample => ({
   })),
 });
 
-const measuresOf = ({ measure, backupFailed }: Verdict) => [
+const measuresOf = ({ measure, measures = [], backupFailed }: Verdict) => [
+  ...measures,
   ...(measure === undefined ? [] : [measure]),
   ...(backupFailed === undefined
     ? []
@@ -57,6 +59,15 @@ const measuresOf = ({ measure, backupFailed }: Verdict) => [
       ]),
 ];
 
+const forecastSample = (verdicts: readonly Verdict[]): Sample => ({
+  name: 'forecast',
+  help: 'What a check foresees: 0 nothing, 1 a stop with time to act, 2 a stop that is near, 3 the server refuses writes.',
+  type: 'gauge',
+  values: verdicts.flatMap(({ service, check, forecasts }) =>
+    forecasts === undefined ? [] : [{ labels: { service, check }, value: highestUrgency(forecasts) }],
+  ),
+});
+
 /** The checks' measurements that have their own metric. The format allows each name once, however many services have it. */
 export const measureSamples = (verdicts: readonly Verdict[]): readonly Sample[] => {
   const samples = new Map<string, Sample>();
@@ -65,5 +76,5 @@ export const measureSamples = (verdicts: readonly Verdict[]): readonly Sample[] 
       const values = [...(samples.get(name)?.values ?? []), { labels: { service: verdict.service }, value }];
       samples.set(name, { name, help, type: 'gauge', values });
     }
-  return [...samples.values()];
+  return [...samples.values(), forecastSample(verdicts)].filter(({ values }) => values.length > 0);
 };

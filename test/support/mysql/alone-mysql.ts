@@ -49,8 +49,15 @@ export const startAloneMysql = async (
     const texts = statements.map((statement) => [statement]);
     return (await sql.query({ socket }, texts, { signal, deadlineMs: 120_000 })).at(-1)?.[0] ?? {};
   };
-  await until('the server answers', async () => (await query(['SELECT 1 AS a']))['a'] === 1, 60_000);
-  return { socket, datadir, programs, query, stop: () => server.stop('SIGKILL') };
+  const answers = () =>
+    until('the server answers', async () => (await query(['SELECT 1 AS a']))['a'] === 1, 60_000);
+  const restart: Alone['restart'] = async (options) => {
+    await server.stop();
+    server.start(options);
+    await answers();
+  };
+  await answers();
+  return { socket, datadir, programs, query, restart, stop: () => server.stop('SIGKILL') };
 };
 
 /**

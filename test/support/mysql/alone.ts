@@ -14,6 +14,8 @@ export interface Alone {
   readonly datadir: string;
   /** On one connection; answers the first row of the last. */
   query(statements: readonly string[], signal?: AbortSignal): Promise<Row>;
+  /** With these options besides its first ones. */
+  restart(options: readonly string[]): Promise<void>;
   stop(): Promise<void>;
 }
 
@@ -50,6 +52,13 @@ export const startAlone = async (top: string, more: readonly string[] = []): Pro
     const texts = statements.map((statement) => [statement]);
     return (await sql.query({ socket }, texts, { signal, deadlineMs: 120_000 })).at(-1)?.[0] ?? {};
   };
-  await until('the server answers', async () => (await query(['SELECT 1 AS a']))['a'] === 1, 60_000);
-  return { socket, datadir, query, stop: () => server.stop('SIGKILL') };
+  const answers = () =>
+    until('the server answers', async () => (await query(['SELECT 1 AS a']))['a'] === 1, 60_000);
+  const restart: Alone['restart'] = async (options) => {
+    await server.stop();
+    server.start(options);
+    await answers();
+  };
+  await answers();
+  return { socket, datadir, query, restart, stop: () => server.stop('SIGKILL') };
 };

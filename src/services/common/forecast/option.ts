@@ -1,0 +1,18 @@
+/** The option `forecasts`: whether a stop that is near degrades the cluster. Pure. */
+import * as z from 'zod';
+import { docPage } from '../../../model/remedies.ts';
+
+/** The generation of defaults from which it does. */
+const degradingDefaults = 7;
+
+export const forecastsOption = z
+  .enum(['degrade', 'warn'])
+  .optional()
+  .describe(
+    `what a stop that is near, as by wraparound or a sequence's end, does to the health; absent: degrade in a new cluster (${docPage('forecasts')})`,
+  );
+
+export type ForecastsOption = z.output<typeof forecastsOption>;
+
+export const degrades = (option: ForecastsOption, defaults = 0): boolean =>
+  option === undefined ? defaults >= degradingDefaults : option === 'degrade';

@@ -1,0 +1,13 @@
+/** What readers remember of a server between two observations. */
+import type { Sql } from '../../host/sql/port.ts';
+
+/** Gives each server, by SQL client and socket, one value that lives as long as this process. */
+export const perServer = <T>(create: () => T): ((sql: Sql, socket: string) => T) => {
+  const values = new WeakMap<Sql, Map<string, T>>();
+  return (sql, socket) => {
+    const ours = values.get(sql) ?? new Map<string, T>();
+    const value = ours.get(socket) ?? create();
+    values.set(sql, ours.set(socket, value));
+    return value;
+  };
+};
