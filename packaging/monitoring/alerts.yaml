@@ -197,6 +197,44 @@ groups:
           summary: "The check {{ $labels.service }}/{{ $labels.check }} fails on {{ $labels.instance }} of {{ $labels.cluster }}"
           description: "Run agent check on it."
 
+  # hostkeel_forecast: 0 nothing, 1 there is time, 2 a stop is near, 3 the server refuses writes. It does not depend on the option forecasts.
+  - name: hostkeel-forecasts
+    rules:
+      - alert: HostkeelTroubleAhead
+        expr: hostkeel_forecast == 1
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "The check {{ $labels.service }}/{{ $labels.check }} foresees trouble on {{ $labels.instance }} of {{ $labels.cluster }}"
+          description: "Run agent status on a member. It names the cause and the remedy."
+
+      # Below a fifth, the age of transaction ids rises and falls by design.
+      - alert: HostkeelIdsRunningOut
+        expr: |
+          (hostkeel_wraparound_used_ratio > 0.2 and predict_linear(hostkeel_wraparound_used_ratio[6h], 3 * 86400) > 1)
+          or (hostkeel_sequence_used_ratio > 0.2 and predict_linear(hostkeel_sequence_used_ratio[6h], 3 * 86400) > 1)
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "At this rate, {{ $labels.service }} in {{ $labels.cluster }} runs out of ids within 3 days"
+          description: "{{ $value | humanizePercentage }} are used. Run agent check on {{ $labels.instance }}, and see the checks wraparound and sequences."
+
+      - alert: HostkeelStopNear
+        expr: hostkeel_forecast == 2
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.cluster }} will soon refuse clients or writes: see the check {{ $labels.service }}/{{ $labels.check }} on {{ $labels.instance }}"
+          description: "Run agent status on a member. It names the cause and the remedy."
+
+      - alert: HostkeelWritesRefused
+        expr: hostkeel_forecast == 3
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} of {{ $labels.cluster }} refuses writes: see the check {{ $labels.service }}/{{ $labels.check }}"
+          description: "Run agent status on a member. It names the cause and the remedy. No failover begins for this."
+
   - name: hostkeel-agents
     rules:
       - alert: HostkeelAgentDown

@@ -153,6 +153,14 @@ it('each panel shows the chosen cluster', async () => {
         'Age of backups': ['mysql: newest backup 3600', 'mysql: last verification 86400'],
         Converged: onEach(1),
         'Cycle duration': onEach(0.5),
+        'Used share of ids and connections': [
+          'transaction ids 0',
+          'fullest sequence 0',
+          ...onEach(0.05).map((line) => `connections of ${line}`),
+        ],
+        'Oldest transactions': ['open', 'prepared'].flatMap((kind) =>
+          onEach(0).map((line) => `${kind} on ${line}`),
+        ),
       });
     },
     { timeout: 60_000, interval: 500 },

@@ -209,6 +209,8 @@ describe.each([
     it('opens only a slice of the tables, and reads those in use every time', async () => {
       const names = Array.from({ length: 60 }, (_, i) => `many.t${i}`);
       await admin('CREATE DATABASE many', ...names.map((name) => `CREATE TABLE ${name} (id SERIAL)`));
+      // By default, it takes a list of 1,000 names to be turned into a join.
+      if (dialect === 'mariadb') await admin('SET GLOBAL in_predicate_conversion_threshold = 5');
       const keysIn = async (turn: number) => {
         await admin('FLUSH TABLES', 'INSERT INTO many.t7 VALUES ()');
         return (await survey({ turn, size: 20, watched: ['many/t8'] }))

@@ -20,9 +20,11 @@ import type { SemiSyncState, ServerState } from '../../../src/services/mysql/obs
 import type { TlsState } from '../../../src/services/mysql/tls/state.ts';
 import { tlsVerdicts } from '../../../src/services/mysql/tls/verdict.ts';
 import { diskVerdict, lagVerdict, readOnlyVerdict } from '../../../src/services/mysql/verdicts.ts';
+import type { Outlook } from '../../../src/services/postgresql/forecast/outlook.ts';
 import { lostMeasure } from '../../../src/services/pulsar/bookkeeper/copies/verdict.ts';
 import { overviewSamples } from '../../../src/status/overview/health.ts';
 import { snapshotOf } from '../builders/daemon.ts';
+import { outlookVerdictsOf, sequenceVerdictAt } from '../builders/forecasts.ts';
 import * as by from '../builders/mysql.ts';
 import { viewSample } from '../builders/view.ts';
 import { FakeClock } from '../fakes/clock.ts';
@@ -48,6 +50,9 @@ export interface Readings {
   readonly backup?: Partial<BackupJobStatus>;
   readonly verifiedAt?: number;
   readonly certificate?: readonly [from: number, until: number];
+  readonly outlook?: Partial<Outlook>;
+  /** The used share of a sequence. */
+  readonly sequence?: number;
   readonly converged?: boolean;
   readonly refused?: string;
   readonly paused?: true;
@@ -82,6 +87,8 @@ const mysqlOf = (self: string, readings: Readings) => {
       now: 0,
     }),
     ...tlsVerdicts(tls as unknown as TlsState, 0),
+    ...outlookVerdictsOf({ isWritable: isPrimary, ...readings.outlook }),
+    ...(isPrimary ? [sequenceVerdictAt(readings.sequence ?? 0)] : []),
     ...(isPrimary ? [durabilityCheck({ ...readings.cluster, self: 'i-1' }, readings.semiSync)] : []),
   ];
   // The list keeps an instance that was replaced.

@@ -1,4 +1,5 @@
 /** Incidents, each in a cluster of its own, with all the alerts that they must fire. */
+import { agedBy } from '../builders/forecasts.ts';
 import { ids } from '../builders/mysql.ts';
 import { pulsarOverview } from '../overview/pulsar.ts';
 import { states } from '../overview/states.ts';
@@ -95,6 +96,23 @@ export const incidents: { readonly [cluster: string]: Incident } = {
   },
   full: on('i-3', { freePercent: 9 }, 'DiskLow i-3', 'DiskFilling i-3'),
   'full-postgresql': on('i-3', { freePercent: 9, diskPasses: true }, 'DiskLow i-3', 'DiskFilling i-3'),
+  'old-ids': on('i-1', { outlook: agedBy(6e8) }, 'TroubleAhead i-1', 'IdsRunningOut i-1'),
+  'fast-sequence': {
+    fires: ['IdsRunningOut i-1'],
+    host: (_, minute) => ({ sequence: 0.2 + Math.floor(minute / 5) / 100 }),
+  },
+  'last-connections': on(
+    'i-1',
+    { outlook: { connections: { used: 96, limit: 100, largest: [] } } },
+    'StopNear i-1',
+  ),
+  wraparound: on(
+    'i-1',
+    { outlook: agedBy(2.145e9) },
+    'WritesRefused i-1',
+    'IdsRunningOut i-1',
+    'CheckFailing i-1',
+  ),
   certificate: on('i-2', { certificate: [-300 * day, 13 * day] }, 'CertificateExpiring i-2'),
   expired: on(
     'i-2',
