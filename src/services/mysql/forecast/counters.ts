@@ -11,10 +11,13 @@ import type { DialectName } from '../observed.ts';
 import { autoIncrementOf, type Column, sequenceOf, type Table } from './counter-end.ts';
 import { askerOf } from './observe.ts';
 
-/** MySQL would answer from statistics that are up to a day old. No statement waits long for an application's lock. */
+/**
+ * MySQL would answer from statistics that are up to a day old. MariaDB would turn a long list of names into a join, and open every table
+ * for that. No statement waits long for an application's lock.
+ */
 const sessions = {
   mariadb: (ms: number) =>
-    `SET SESSION sql_mode = '', lock_wait_timeout = 1, max_statement_time = ${ms / 1_000}`,
+    `SET SESSION sql_mode = '', lock_wait_timeout = 1, max_statement_time = ${ms / 1_000}, in_predicate_conversion_threshold = 0`,
   mysql: (ms: number) =>
     `SET SESSION sql_mode = '', lock_wait_timeout = 1, max_execution_time = ${Math.ceil(ms)}, information_schema_stats_expiry = 0`,
 } as const;
