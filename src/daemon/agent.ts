@@ -87,6 +87,7 @@ const drifting = new Set([
   'backlog',
   'dataBytes',
   'slotPositions',
+  'slotProgress',
   'at',
   'watchedSince',
 ]);

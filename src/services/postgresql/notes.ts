@@ -10,6 +10,12 @@ export const loginNote = declareNote('<service>.login', "The login of PostgreSQL
   at: field.number('when, Unix ms'),
 });
 
+export const slotRefreshNote = declareNote(
+  '<service>.slot-refresh',
+  'The worker that copies logical slots was woken for a switchover',
+  { inquiry: field.text('the id of its inquiry') },
+);
+
 export const acceptedNote = declareNote(
   '<service>.accepted',
   "The settings that PostgreSQL's program has read",

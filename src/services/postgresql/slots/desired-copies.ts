@@ -3,11 +3,16 @@
  * once the consumer has passed the oldest position that a slot of the standby keeps, and a consumer that is away never does. Pure.
  */
 import { isMoving } from '../../../failover/election/outage.ts';
+import { isCurrentCopy, slotDetailsReport } from '../../../failover/switchover/slots.ts';
+import { peerStatus } from '../../../model/peer.ts';
+import { lastKnown } from '../../../model/reading.ts';
 import type { DoWant } from '../../../model/want.ts';
+import { note } from '../../common/replication/steps.ts';
 import { earlier, parseLsn, showLsn, tipOf } from '../cluster/position.ts';
 import { type Pass, sqlStep } from '../cluster/steps.ts';
+import { slotRefreshNote } from '../notes.ts';
 import { dropIfIdle, holdSlot, slotNamed } from './names.ts';
-import { offerTo, type Seen, slotsInTheWay, usableSlots } from './report.ts';
+import { offerTo, type Seen, slotDetailsOf, slotsInTheWay, usableSlots } from './report.ts';
 import { endWorker } from './settings.ts';
 
 type Context = Seen & Pass;
@@ -52,6 +57,27 @@ const holdWants = (context: Context): readonly DoWant[] => {
   return [sqlStep(context, 'hold', statements, because, { replies: repliesFor(from, catalogXmin) })];
 };
 
+/** The worker sleeps for up to 30 s, and meanwhile keeps the copy of a slot that was dropped and created again. */
+const refreshWants = (context: Context): readonly DoWant[] => {
+  const { stage, input, facts } = context;
+  const self = lastKnown(facts.identity)?.value.instance;
+  const inquiries = [facts.inquiry, ...facts.peers.map(({ status }) => status?.inquiry)];
+  const inquiry = inquiries.find((one) => one !== undefined && one.to === self);
+  const refreshed = slotRefreshNote(input.service);
+  if (inquiry === undefined || refreshed.read(facts.state).inquiry === inquiry.id) return [];
+  const { slotDetails } = slotDetailsReport.anyAge(peerStatus(facts, inquiry.from), input.service);
+  const copies = slotDetailsOf(context);
+  const isCopied = slotDetails.every((slot) =>
+    copies.some((copy) => copy.name === slot.name && isCurrentCopy(slot, copy)),
+  );
+  if (isCopied) return [];
+  const because = "a switchover needs current copies of the primary's slots";
+  return [
+    sqlStep(context, 'refresh', ['SELECT pg_reload_conf()'], because),
+    note(stage, 'refreshed', { notes: refreshed.write({ inquiry: inquiry.id }) }, because),
+  ];
+};
+
 export const copyWants = (context: Context): readonly DoWant[] => {
   const { facts, server } = context;
   if (isMoving(facts)) return [];
@@ -67,5 +93,5 @@ export const copyWants = (context: Context): readonly DoWant[] => {
       `a copy of the primary's slot ${name} replaces this server's own`,
     ),
   );
-  return [...holdWants(context), ...dropping];
+  return [...holdWants(context), ...dropping, ...refreshWants(context)];
 };

@@ -2,12 +2,14 @@
 import * as z from 'zod';
 import type { BaseFacts } from '../../../engine/profile/profile.ts';
 import { serverReport } from '../../../failover/role/server-report.ts';
+import { type SlotDetails, slotDetailsReport } from '../../../failover/switchover/slots.ts';
 import { field } from '../../../model/fields.ts';
 import { peerStatus } from '../../../model/peer.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { declareReport, type Published } from '../../../model/report.ts';
 import { standbyName } from '../cluster/connection.ts';
 import type { ServerState } from '../cluster/observed.ts';
+import { parseLsn } from '../cluster/position.ts';
 import { holderReport, isHolder, memberOf } from '../cluster/reports.ts';
 import type { Observed } from '../observed.ts';
 import type { Input } from '../options.ts';
@@ -57,6 +59,13 @@ const failoverSlotsOf = ({ facts, observed, server }: Seen): readonly Slot[] =>
 export const usableSlots = (seen: Seen): readonly Slot[] =>
   failoverSlotsOf(seen).filter(({ isLost }) => !isLost);
 
+export const slotDetailsOf = (seen: Seen): readonly SlotDetails[] =>
+  usableSlots(seen).flatMap(({ name, database, plugin, from, confirmed }) => {
+    if (database === null || plugin === null || from === null || confirmed === null) return [];
+    const slotProgress = { from: String(parseLsn(from)), confirmed: String(parseLsn(confirmed)) };
+    return [{ name, database, plugin, slotProgress }];
+  });
+
 /** It lasts until the last copy is gone, because only the synchronization can drop one. */
 export const carriesSlots = (seen: Seen): boolean =>
   seen.server.slotState.canSync &&
@@ -92,6 +101,7 @@ export const publishSlots = (seen: Seen): Published => {
   };
   return {
     ...serverReport.write({ failoverSlots: usable.map(({ name }) => name) }),
+    ...slotDetailsReport.write({ slotDetails: slotDetailsOf(seen) }),
     ...slotReport.write({
       receivesBySlot,
       hasFailoverSlots: failoverSlotsOf(seen).length > 0,

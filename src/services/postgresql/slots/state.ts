@@ -11,6 +11,10 @@ export interface Slot {
   readonly isLost: boolean;
   /** The LSN from which it keeps WAL. */
   readonly from: string | null;
+  /** Of a logical slot: the LSN that its consumer has confirmed, its database's OID, and its output plugin. */
+  readonly confirmed: string | null;
+  readonly database: number | null;
+  readonly plugin: string | null;
   readonly catalogXmin: number | null;
   readonly pinsRows: boolean;
   /** How much more WAL it may keep; null without a limit. */
@@ -48,6 +52,7 @@ export const slotStateSql = `json_build_object(
       'failover', later @> '{"failover": true}', 'synced', later @> '{"synced": true}',
       'isLost', wal_status IS NOT DISTINCT FROM 'lost' OR later->>'invalidation_reason' IS NOT NULL,
       'from', restart_lsn, 'catalogXmin', catalog_xmin::text::bigint, 'pinsRows', coalesce(slot.xmin, catalog_xmin) IS NOT NULL,
+      'confirmed', confirmed_flush_lsn, 'database', datoid::bigint, 'plugin', plugin,
       'safeBytes', safe_wal_size, 'pid', active_pid, 'reader', (SELECT application_name FROM pg_stat_get_activity(sender.pid) WHERE sender.pid IS NOT NULL),
       'state', state, 'idleSeconds', extract(epoch FROM now() - (later->>'inactive_since')::timestamptz))
     FROM pg_replication_slots slot LEFT JOIN pg_stat_get_wal_senders() sender ON pid = active_pid, to_jsonb(slot) later ORDER BY slot_name),

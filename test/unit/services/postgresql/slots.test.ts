@@ -19,6 +19,7 @@ const slot = (name: string, more: Partial<Slot> = {}): Slot => ({
   name,
   ...{ isLogical: false, isTemporary: false, failover: false, synced: false, isLost: false, pinsRows: false },
   ...{ from: null, catalogXmin: null, safeBytes: null, pid: null, reader: null, state: null, idleSeconds: 0 },
+  ...{ confirmed: null, database: null, plugin: null },
   ...more,
 });
 const cdc = slot('cdc', {
