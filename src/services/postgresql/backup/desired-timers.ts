@@ -16,7 +16,8 @@ import { backupTurnNote, repositoryNote } from '../notes.ts';
 export type Timer = 'backup' | 'proof';
 
 const works = {
-  backup: { what: 'back up', verb: 'now', option: 'backup', times: 'OnCalendar=*:0/15' },
+  // Each run also looks for gaps in the archive.
+  backup: { what: 'back up', verb: 'now', option: 'backup', times: 'OnCalendar=*:0/5' },
   proof: {
     what: 'restore and read a backup of',
     verb: 'verify',
