@@ -36,6 +36,7 @@ import { copiesOf } from './operations/copies.ts';
 import { drillOf } from './operations/drill.ts';
 import { Inquirer } from './operations/inquiry.ts';
 import { Notices, type NoticesDeps } from './operations/notices.ts';
+import { beforeStop } from './operations/planned-stop.ts';
 import { Promotion } from './operations/promotion.ts';
 import { Rebuild, type RebuildDeps } from './operations/rebuild.ts';
 import { serviceControlOf } from './operations/service.ts';
@@ -273,6 +274,7 @@ export const runDaemon = async (deps: DaemonDeps, signal: AbortSignal): Promise<
       services: serviceControlOf({ ...deps, board, wakeups, cycle: controls.cycle }),
       beforeShutdown: () =>
         beforeShutdown({ ...controls, clock, notices, wakeups, facts: () => agent.facts }),
+      beforeStop: () => beforeStop({ clock, wakeups, facts: () => agent.facts }),
     },
     (error) => log.error({ err: error }, 'a request failed'),
     copiesOf({ agent, log, keys: () => view.peerKey()?.copyKeys() ?? [] }),

@@ -1,18 +1,25 @@
-/** `agent before-shutdown`: what hostkeel.shutdown.service runs when the host shuts down. It is no command for people. */
+/**
+ * `agent before-shutdown`: what hostkeel.shutdown.service runs when the host shuts down, and with `--server` what a
+ * replica's unit runs before it stops. It is no command for people.
+ */
 
 import { isFields } from '../../lib/json.ts';
-import type { Command } from '../command.ts';
+import { type Command, flag, optionFlag } from '../command.ts';
 import { askDaemon, refusalOf } from './daemon-client.ts';
 
-/** More than the daemon takes, and less than the unit's TimeoutStopSec=; ms. */
-const deadlineMs = 55_000;
+/** More than the daemon takes, and less than the units' TimeoutStopSec=; ms. */
+const deadlinesMs = { host: 55_000, server: 18_000 };
 
 export const command: Command = {
-  usage: [''],
-  about: 'Switches over to another host if this one is the primary. hostkeel.shutdown.service runs it.',
-  options: [],
+  usage: ['[--server]'],
+  about:
+    'Switches over to another host if this one is the primary, and takes a replica out of the in-sync set.\n' +
+    'hostkeel.shutdown.service runs it.',
+  options: [flag('server', 'only the database server stops, so nothing is switched over')],
   run: async (ctx) => {
-    const answer = await askDaemon(ctx, 'POST', '/before-shutdown', { deadlineMs });
+    const answer = optionFlag(ctx.options, 'server')
+      ? await askDaemon(ctx, 'POST', '/before-stop', { deadlineMs: deadlinesMs.server })
+      : await askDaemon(ctx, 'POST', '/before-shutdown', { deadlineMs: deadlinesMs.host });
     if (answer !== undefined && answer.status !== 200) throw refusalOf(answer);
     const body = answer?.body;
     ctx.stdout.write(`the shutdown goes on: ${isFields(body) ? body['because'] : 'no agent runs'}\n`);

@@ -100,9 +100,10 @@ const upgradeRoutes = (control: UpgradeControl): Routes => ({
   },
 });
 
-/** `beforeShutdown` resolves to the reason why the shutdown may proceed. */
+/** `beforeShutdown` and `beforeStop` resolve to the reason why the host's shutdown, or its server's stop, may proceed. */
 type SocketControl = Control & {
   readonly beforeShutdown?: () => Promise<string>;
+  readonly beforeStop?: () => Promise<string>;
   readonly configuration?: ConfigurationControl;
   readonly services?: ServiceControl;
   readonly alerts?: { report(sendsTest: boolean): Promise<NotifyReport> };
@@ -136,6 +137,7 @@ const openSocket = async (
   await rm(path, { force: true });
   const { get, post } = controlRoutes(view, control);
   const shutdown = () => controlAnswer(async () => ({ because: await control.beforeShutdown?.() }));
+  const stop = () => controlAnswer(async () => ({ because: await control.beforeStop?.() }));
   const services = control.services && serviceRoutes(control.services);
   const upgrade = control.upgrade && upgradeRoutes(control.upgrade);
   const notify = (sendsTest: boolean) => () => controlAnswer(async () => control.alerts?.report(sendsTest));
@@ -150,6 +152,7 @@ const openSocket = async (
         '/notify/test': notify(true),
         ...upgrade?.post,
         '/before-shutdown': shutdown,
+        '/before-stop': stop,
         '/relay': relayRoute(view, createHttp(), split(api.peerListen).port),
       },
     },

@@ -1,6 +1,6 @@
 /**
- * Switches over before this host shuts down. hostkeel.shutdown.service asks for that, and systemd stops neither the
- * agent nor the servers until it has the answer.
+ * Switches over, and leaves the in-sync set, before this host shuts down. hostkeel.shutdown.service asks for that, and systemd
+ * stops neither the agent nor the servers until it has the answer.
  */
 
 import { shutdownStep } from '../../failover/switchover/announced.ts';
@@ -9,6 +9,7 @@ import type { Wakeups } from '../../host/clock/wakeups.ts';
 import { messageOf } from '../../lib/message.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { Notices } from './notices.ts';
+import { beforeStop, leavingMs } from './planned-stop.ts';
 import type { Switchover } from './switchover.ts';
 
 export interface ShutdownDeps {
@@ -20,8 +21,8 @@ export interface ShutdownDeps {
   readonly wakeups: Pick<Wakeups, 'wake'>;
 }
 
-/** Deadlines for starting a switchover, and for finishing one that has started; ms since the shutdown began. */
-export const patienceMs = { asking: 20_000, begun: 45_000 };
+/** Deadlines for starting a switchover, for finishing one that has started, and for all; ms since the shutdown began. */
+export const patienceMs = { asking: 20_000, begun: 45_000, all: 52_000 };
 /** Hosts that are shut down together get their signals this far apart, ms. */
 const togetherMs = 2_000;
 const pollMs = 500;
@@ -64,5 +65,9 @@ export const beforeShutdown = async (deps: ShutdownDeps): Promise<string> => {
   if (facts === undefined) return 'the agent has not seen the cluster yet';
   const first = shutdownStep(facts);
   // A replica is woken by every switchover, so it need not read again. The primary's last reading may be half a minute old.
-  return first.kind === 'go' && facts.lease?.kind !== 'held' ? first.because : awaitSwitchover(deps, start);
+  const isReplica = first.kind === 'go' && facts.lease?.kind !== 'held';
+  const because = isReplica ? first.because : await awaitSwitchover(deps, start);
+  // The agent may be stopped before its server.
+  await beforeStop(deps, Math.min(leavingMs, start + patienceMs.all - deps.clock.now().mono));
+  return because;
 };

@@ -76,6 +76,7 @@ const isFit = (context: Context, instance: string): boolean => {
 /** Undefined for a replica whose agent alone is stopped, where no failover could do without that agent's vote. */
 const patienceFor = ({ input, primary, list }: Context, instance: string): number | undefined => {
   const { status, isRefused, address = '' } = peerOf(input, instance) ?? {};
+  if (freshServer(input, instance).inSync?.unfit === 'stopping') return 0;
   const isVoteNeeded = list.members.length - 2 < quorumOf(list.members.length);
   if (isRefused && isVoteNeeded && primary.sendsTo.includes(address)) return undefined;
   const isThere = status

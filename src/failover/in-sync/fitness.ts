@@ -20,6 +20,7 @@ export interface ReplicaState {
 
 /** A change of the text wakes the other agents, so it holds no figure. */
 const reasons = {
+  stopping: 'it is being stopped',
   passive: 'it is passive',
   outdated: 'it runs an older series',
   full: 'its disk is full',

@@ -40,7 +40,7 @@ export const inSyncShape = z.object({
     .string()
     .exactOptional()
     .describe(
-      'why its server should not acknowledge: `passive`, `outdated`, `full`, `disconnected`, `halted` or `behind`',
+      'why its server should not acknowledge: `stopping`, `passive`, `outdated`, `full`, `disconnected`, `halted` or `behind`',
     ),
 });
 export type InSyncReport = Readonly<z.output<typeof inSyncShape>>;

@@ -2,6 +2,7 @@
 import { shellWord } from '../../lib/shell.ts';
 import type { FileWant } from '../../model/want.ts';
 import { textFile } from '../common/desired-files.ts';
+import { leaveBeforeStop } from '../common/replication/planned-stop.ts';
 import type { Input } from './options.ts';
 import { placesOf } from './places.ts';
 
@@ -41,8 +42,13 @@ export const stopFiles = (input: Input): readonly FileWant[] => {
   if (input.config.foreground !== undefined) return [];
   const path = `${placesOf(input).settings}/stop.sh`;
   const because = 'a shutdown may take as long as it advances';
+  const leaving = input.options.replication ? leaveBeforeStop : '';
   return [
     textFile(path, scriptOf(placesOf(input).data), because),
-    textFile(stopDropInOf(input), `[Service]\nExecStop=-/bin/sh ${path}\nTimeoutStopSec=infinity\n`, because),
+    textFile(
+      stopDropInOf(input),
+      `[Service]\n${leaving}ExecStop=-/bin/sh ${path}\nTimeoutStopSec=infinity\n`,
+      because,
+    ),
   ].map((file) => ({ ...file, lasting: true }));
 };

@@ -12,8 +12,9 @@ import { serverReport } from '../../../failover/role/server-report.ts';
 import type { RoleInput } from '../../../failover/role/types.ts';
 import { field } from '../../../model/fields.ts';
 import { declareNote, isNoted } from '../../../model/note.ts';
-import { lastKnown } from '../../../model/reading.ts';
+import { lastKnown, type Reading } from '../../../model/reading.ts';
 import type { Published } from '../../../model/report.ts';
+import type { UnitState } from '../../../model/units.ts';
 import type { DesiredStage, Want } from '../../../model/want.ts';
 import { sideStage } from '../desired-stage.ts';
 import { evenPaused, waitFor } from '../wants.ts';
@@ -70,13 +71,28 @@ export const isStandIn = (facts: BaseFacts, service: string): boolean => {
 
 export interface OwnServer {
   readonly mute: boolean;
+  readonly unit: Reading<UnitState>;
   /** Undefined for a primary, and for a server that does not answer. */
   readonly replica: Omit<ReplicaState, 'isMuted'> | undefined;
 }
 
-export const publishInSync = (input: Input, facts: BaseFacts, { mute, replica }: OwnServer): Published => {
+/** The unit of a replica holds its stop up until the server has left the set, and so does a shutdown. */
+const isStopping = ({ roles, identity, notice }: BaseFacts, unit: OwnServer['unit']): boolean => {
+  const record = lastKnown(roles)?.value;
+  if ((record && lastActivated(record))?.holder.instance === lastKnown(identity)?.value.instance)
+    return false;
+  return notice?.kind === 'shutdown' || (unit.kind === 'known' && unit.value.active === 'deactivating');
+};
+
+export const publishInSync = (
+  input: Input,
+  facts: BaseFacts,
+  { mute, unit, replica }: OwnServer,
+): Published => {
   const set = notedSet(facts, input.service);
-  const unfit = replica && whyUnfit({ ...replica, isMuted: isMuted(input, facts) });
+  const unfit = isStopping(facts, unit)
+    ? 'stopping'
+    : replica && whyUnfit({ ...replica, isMuted: isMuted(input, facts) });
   const isAsked = set?.muted.includes(lastKnown(facts.identity)?.value.instance ?? '') === true;
   return serverReport.write({
     inSync: { ...(set && { set }), ...(isAsked && mute && { mute }), ...(unfit !== undefined && { unfit }) },

@@ -9,6 +9,7 @@
 
 import { dirname } from 'node:path';
 import type { Want } from '../../../model/want.ts';
+import { leaveBeforeStop } from '../../common/replication/planned-stop.ts';
 import { directoryWant, rootFile } from '../../common/wants.ts';
 import type { Dialect } from '../dialect/dialect.ts';
 import { recoveryVariable, restartLines, restartScript } from '../rejoin/restart-script.ts';
@@ -78,7 +79,7 @@ ${restartLines(restartFile)}# It does not boot without either. A later drop-in t
 ExecStartPre=+/bin/sh ${guardFile} %n
 # At SIGTERM it confirms commits that wait for a replica, so it is closed first. Ignored if the agent is gone.
 ExecStop=-+/usr/bin/agent close-before-stop
-`;
+${leaveBeforeStop}`;
 
 const lastText = ({ configPath, lastSettings }: Dialect): string =>
   `# Written by hostkeel; changes are undone. The server reads it after all other files.

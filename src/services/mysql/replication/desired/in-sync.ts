@@ -50,7 +50,7 @@ export const publishServerInSync = (input: Input, observed: Observed, facts: Fac
         room: lastKnown(observed.datadir)?.value,
       }
     : undefined;
-  return publishInSync(input, facts, { mute: isMute(observed), replica });
+  return publishInSync(input, facts, { mute: isMute(observed), unit: observed.unit, replica });
 };
 
 /** The names with which a replica may log in. */

@@ -1,0 +1,45 @@
+/** Whether a server that is about to stop should wait to leave the in-sync set (the in-sync rule in docs/internals/protocol.md). Pure. */
+import { lastActivated } from '../../cluster/record/epochs.ts';
+import { newestVoters } from '../../cluster/voters/listed.ts';
+import type { Facts } from '../../model/facts.ts';
+import { peerStatus } from '../../model/peer.ts';
+import { lastKnown } from '../../model/reading.ts';
+import { isMoving } from '../election/outage.ts';
+import { serverIn, serverReport, serviceOf } from '../role/server-report.ts';
+import { isOlderAgent } from './set.ts';
+
+export type StopStep = { readonly kind: 'wait' } | { readonly kind: 'go'; readonly because: string };
+
+const go = (because: string): StopStep => ({ kind: 'go', because });
+
+/** `since`: when the stop began, ms since boot. What was read before that says nothing about who is in sync now. */
+export const stopStep = (facts: Facts, since: number): StopStep => {
+  const record = lastKnown(facts.roles)?.value;
+  const opened = record && lastActivated(record);
+  const self = lastKnown(facts.identity)?.value.instance ?? '';
+  const service = serviceOf({ services: facts.published ?? {} });
+  const voters = ((record && newestVoters(record))?.members ?? []).map(({ instance }) => instance);
+  if (opened?.lossless === undefined || service === undefined || !voters.includes(self))
+    return go('no commit waits for this server');
+  const primary = opened.holder.instance;
+  if (primary === self) return go('this server is the primary');
+  if ((facts.peersAsked ?? 0) < since) return { kind: 'wait' };
+
+  const { set, unfit } = serverIn(facts.published).inSync ?? {};
+  const { out = [], muted = [] } = set?.epoch === opened.epoch ? set : {};
+  // Until the primary can see why, it would take a fit server back.
+  if (out.includes(self)) return unfit === undefined ? { kind: 'wait' } : go('it has left the in-sync set');
+
+  const reportOf = (instance: string) => serverReport.anyAge(peerStatus(facts, instance), service);
+  if (isMoving(facts) || reportOf(primary).readOnly !== false)
+    return go('it stays in the in-sync set, because no primary takes writes');
+  if (voters.some((one) => isOlderAgent(reportOf(one))))
+    return go('it stays in the in-sync set, because an agent is of a release without that set');
+  const staying = voters.filter((one) => {
+    const { inSync, readOnly } = reportOf(one);
+    return readOnly === true && inSync?.unfit === undefined && !muted.includes(one);
+  });
+  return staying.length < opened.lossless.acks
+    ? go('it stays in the in-sync set, because too few other replicas are in sync')
+    : { kind: 'wait' };
+};
