@@ -3,6 +3,12 @@ import type { Voter } from './roles.ts';
 import type { Objection } from './switchover.ts';
 
 /**
+ * Whose copy the new data must be, where logs and backups may bring the same fault again. `equal`: that of the primary, or of a
+ * replica that was last found equal to it.
+ */
+export type RequiredCopy = 'primary' | 'equal';
+
+/**
  * The operator's order, as each pass gets it. It is kept in memory only: if the agent dies before the old data is moved
  * aside, the server keeps running on that data.
  */
@@ -10,6 +16,7 @@ export type RebuildOrder =
   /** Changes nothing, and only finds out what the other hosts could provide. */
   | {
       readonly kind: 'look';
+      readonly copy?: RequiredCopy;
       readonly repairs?: true;
       /** Why the old primary has not begun to repair itself. `lasting`: waiting will not help. */
       readonly hindered?: { readonly reasons: readonly Objection[]; readonly lasting: boolean };
@@ -19,6 +26,7 @@ export type RebuildOrder =
       /** The server identity in the marker of the data to replace. The order touches no other data. */
       readonly server: string;
       readonly discards: boolean;
+      readonly copy?: RequiredCopy;
       /** No person gave the order: the old primary repairs itself. It holds only while `Repair` does. */
       readonly repairs?: true;
       /** Since when the order is published to the other agents, ms since boot. Two hosts must not start at once. */
@@ -37,6 +45,8 @@ export interface RebuildPlan {
   readonly writer: Voter;
   /** The source of the copy. Absent if the primary's binary logs hold everything. */
   readonly from?: Voter;
+  /** Set where neither logs nor a backup will do. */
+  readonly copy?: RequiredCopy;
   /** The transactions that the primary lacks; absent if that cannot be determined. */
   readonly errant?: readonly string[];
   /** When they were first seen, ms since the Unix epoch. */
@@ -57,7 +67,7 @@ export interface RebuildPlan {
 
 export type RebuildDecision =
   | RebuildPlan
-  /** The server replicates from the primary, and has nothing that the primary lacks. */
+  /** The server replicates from the primary, has nothing that the primary lacks, and is not known to differ from it. */
   | { readonly kind: 'well'; readonly plan: RebuildPlan }
   | ({ readonly kind: 'unknown' } & Objection)
   /** All objections at once. */
@@ -89,13 +99,15 @@ export interface RebuildView {
   readonly stopping?: true;
   /** The server identity of the data that is here now; absent while there is none. */
   readonly server?: string;
-  /** Set from when the old data is moved aside until the new server replicates. `at`: ms since the Unix epoch. */
+  /** Set from when the old data is moved aside until the new server has caught up. `at`: ms since the Unix epoch. */
   readonly going?: {
     readonly of: string;
     readonly at: number;
     readonly steps: readonly RebuildStep[];
     /** The new server has its data, but also a problem that waiting will not fix. The rebuild may start over. */
     readonly broken?: true;
+    /** That problem is its applier's error. */
+    readonly failed?: true;
   };
   /** Why the server cannot replicate, if the configuration asks for an automatic rebuild in that case. */
   readonly cause?: string;

@@ -19,7 +19,7 @@ import { dryRunOption, type Ending, planExit, timeoutOf, timeoutOption, watch } 
 const planMs = 90_000;
 
 const ask = async (ctx: CommandContext, path: string, go: boolean): Promise<RebuildReport> => {
-  const flags = ['discard', 'anyway'].filter((name) => optionFlag(ctx.options, name));
+  const flags = ['discard', 'anyway', 'copy'].filter((name) => optionFlag(ctx.options, name));
   const query = new URLSearchParams([...flags, ...(go ? ['go'] : [])].map((name) => [name, 'yes']));
   return needDaemon<RebuildReport>(ctx, 'POST', `${path}?${query}`, { deadlineMs: planMs });
 };
@@ -49,6 +49,11 @@ const endOf = ({ begun, reasons, kept }: RebuildReport): Ending => {
       ),
     };
   const waiting = begun?.waiting === undefined ? '' : ` (${begun.waiting})`;
+  if (begun?.result === 'failed')
+    return {
+      exit: 'failed',
+      text: `the applier of the new server has stopped at an error${waiting}; to start over with a copy of the primary: agent rebuild --copy --yes`,
+    };
   return { exit: 'tempfail', text: `the rebuild continues in the background${waiting}; see agent status` };
 };
 
@@ -61,34 +66,36 @@ const show = (ctx: CommandContext, report: RebuildReport, dry: boolean): Exit =>
 
 export const command: Command = {
   usage: [
-    '[--dry-run] [--discard] [--anyway]',
-    '--yes [--discard] [--anyway] [--timeout DURATION]',
+    '[--dry-run] [--discard] [--anyway] [--copy]',
+    '--yes [--discard] [--anyway] [--copy] [--timeout DURATION]',
     '--forget [--yes] [--discard]',
   ],
   about:
-    'Run it on a replica that has errant transactions, or can no longer replicate from the primary. It\n' +
-    'shows which transactions would be lost, where the old data goes, and which host is the donor. With\n' +
-    '--yes it replaces the data and shows each step. Running the command again continues the rebuild. The\n' +
-    'old data stays on this host until --forget removes it.\n\n' +
-    'Exits 0 when the server replicates, 4 if it is refused, 3 if its safety cannot be determined, 75\n' +
-    'after the timeout. Without --yes it exits 2 if it could start.',
+    'Run it on a replica that has errant transactions, differs from the primary, or can no longer\n' +
+    'replicate. It shows which transactions would be lost, where the old data goes, and which host is the\n' +
+    'donor. With --yes it replaces the data and shows each step. Running the command again continues the\n' +
+    'rebuild. The old data stays on this host until --forget removes it.\n\n' +
+    'Exits 0 when the server has caught up, 1 if its applier fails before that, 4 if it is refused, 3 if\n' +
+    'its safety cannot be determined, 75 after the timeout. Without --yes it exits 2 if it could start.',
   options: [
     dryRunOption,
     flag('yes', 'start the rebuild, or with --forget the removal'),
     flag('discard', 'delete the old data instead of keeping it, as on a disk without room for both'),
     flag('anyway', 'rebuild even a healthy replica'),
+    flag('copy', "copy the primary's data, even if its logs or a replica could supply it"),
     flag('forget', 'remove the old data that earlier rebuilds kept'),
     timeoutOption('rebuild'),
   ],
   reach: ({ options }) => ({
     effect: withYes(options, 'works'),
     on: 'host',
-    safeOptions: ['dry-run', 'yes', 'anyway', 'timeout'],
+    safeOptions: ['dry-run', 'yes', 'anyway', 'copy', 'timeout'],
   }),
   run: naming(async (ctx) => {
     timeoutOf(ctx);
-    if (optionFlag(ctx.options, 'forget') && optionFlag(ctx.options, 'anyway'))
-      throw new OperatorError('usage', '--anyway and --forget cannot be combined', 'leave one of them out');
+    const other = ['anyway', 'copy'].find((name) => optionFlag(ctx.options, name));
+    if (optionFlag(ctx.options, 'forget') && other !== undefined)
+      throw new OperatorError('usage', `--${other} and --forget cannot be combined`, 'leave one of them out');
     const dry = optionFlag(ctx.options, 'dry-run');
     const go = optionFlag(ctx.options, 'yes') && !dry;
     if (optionFlag(ctx.options, 'forget')) return show(ctx, await ask(ctx, '/rebuild-forget', go), dry);

@@ -35,6 +35,8 @@ export interface RebuildRequest {
   readonly discards: boolean;
   /** Rebuild even if the server is healthy. */
   readonly anyway: boolean;
+  /** Copy the primary's data, even if its logs or a replica could supply it. */
+  readonly copies?: boolean;
 }
 
 export interface RebuildControl {
@@ -49,6 +51,7 @@ export interface RebuildControl {
 const parseRebuildRequest = (query: URLSearchParams): RebuildRequest => ({
   discards: query.get('discard') === 'yes',
   anyway: query.get('anyway') === 'yes',
+  ...(query.get('copy') === 'yes' && { copies: true }),
 });
 
 /** The program version and configuration digest for which a plan is requested. */

@@ -1,5 +1,5 @@
 /**
- * Runs `agent rebuild` in the daemon: replaces a server's data with a copy from other hosts, until it replicates again. The
+ * Runs `agent rebuild` in the daemon: replaces a server's data with a copy from other hosts, until it has caught up. The
  * order is kept in memory only, and ends once the old data is moved aside. From then on, the state on disk drives the rest.
  */
 
@@ -95,7 +95,7 @@ export class Rebuild implements RebuildControl {
   readonly #deps: RebuildDeps;
   readonly #self = new SelfRebuild();
   readonly #repair: SelfRepair;
-  #openRequests = 0;
+  #openRequests: readonly RebuildRequest[] = [];
   #forgets: PendingRemoval | undefined;
   #begun: Begun | undefined;
 
@@ -114,11 +114,13 @@ export class Rebuild implements RebuildControl {
     if (cause !== undefined) this.#beginAutomatically(cause);
     this.#forgets = this.#leftToForget();
     if (this.#forgets !== undefined) return { kind: 'forget', kept: this.#forgets.kept };
-    return this.#repair.order(view, this.#openRequests > 0);
+    const order = this.#repair.order(view, this.#openRequests.length > 0);
+    const wantsCopy = this.#openRequests.some(({ copies }) => copies);
+    return order?.kind === 'look' && wantsCopy ? { ...order, copy: 'primary' } : order;
   }
 
   async ask(request: RebuildRequest, go: boolean, repairs = false): Promise<RebuildReport> {
-    const { view, service } = await this.#readWithDonors();
+    const { view, service } = await this.#readWithDonors(request);
     // A rebuild that has begun needs no new decision, unless its new server failed.
     const isGoing = view.going !== undefined && view.going.broken !== true;
     if (isGoing || this.#begun?.order !== undefined) return this.progress();
@@ -155,10 +157,12 @@ export class Rebuild implements RebuildControl {
     const { plan, room, mono, dropped } = this.#begun ?? {};
     const isNew = view.server !== undefined && view.server !== plan?.server;
     const isOver = isNew && view.going === undefined && dropped === undefined;
+    const hasFailed = view.going?.failed === true && stepsOf(view, plan).length > 0;
     const waiting = this.#deps.waiting(service, mono ?? 0);
     const begun = {
       steps: isOver ? (['aside', 'filled', 'follows'] as const) : stepsOf(view, plan),
       ...(isOver ? { result: 'done' as const } : {}),
+      ...(hasFailed ? { result: 'failed' as const } : {}),
       ...(dropped === undefined ? {} : { result: 'dropped' as const }),
       elapsedMs: mono === undefined ? Math.max(0, now.wall - (view.going?.at ?? now.wall)) : now.mono - mono,
       ...(waiting === undefined || isOver ? {} : { waiting }),
@@ -168,7 +172,7 @@ export class Rebuild implements RebuildControl {
   }
 
   async forget(request: RebuildRequest, go: boolean): Promise<RebuildReport> {
-    const { view } = await this.#readWithDonors();
+    const { view } = await this.#readWithDonors(request);
     const isNeeded = !view.whole && view.kept.length > 0 && !request.discards;
     // Refuse while an order is pending: its directory is already listed as kept, and is about to receive the data.
     const reasons = this.#begun?.order === undefined ? (isNeeded ? [notReplicating] : []) : [notAside];
@@ -182,13 +186,15 @@ export class Rebuild implements RebuildControl {
   }
 
   /** Runs a cycle that also asks who could supply the data. Peers are asked that only for a request. */
-  async #readWithDonors(): Promise<{ readonly view: RebuildView; readonly service: string }> {
-    this.#openRequests += 1;
+  async #readWithDonors(
+    request: RebuildRequest,
+  ): Promise<{ readonly view: RebuildView; readonly service: string }> {
+    this.#openRequests = [...this.#openRequests, request];
     try {
       const found = this.#viewOf((await this.#deps.cycle()).facts);
       if (found !== undefined) return found;
     } finally {
-      this.#openRequests -= 1;
+      this.#openRequests = this.#openRequests.toSpliced(this.#openRequests.indexOf(request), 1);
     }
     throw new OperatorError(
       'refused',
@@ -207,8 +213,14 @@ export class Rebuild implements RebuildControl {
 
   async #begin(plan: RebuildPlan, room: RebuildRoom, service: string, repairs: boolean): Promise<void> {
     const { clock, log, wakeups, retry } = this.#deps;
-    const { server, errant } = plan;
-    const order = { kind: 'go', server, discards: room.discards, ...(repairs ? { repairs } : {}) } as const;
+    const { server, errant, copy } = plan;
+    const order: Go = {
+      kind: 'go',
+      server,
+      discards: room.discards,
+      ...(copy && { copy }),
+      ...(repairs && { repairs }),
+    };
     this.#begun = { plan, room, mono: clock.now().mono, order };
     log.warn(
       { service, errant, discards: room.discards },

@@ -55,7 +55,27 @@ export const rebuildNote = declareNote(
     of: field.text('the identity of the old data'),
     at: field.number('when, Unix ms'),
     repairs: field.flag('it is a former primary that repairs itself'),
+    copy: z
+      .enum(['primary', 'equal'])
+      .exactOptional()
+      .describe('the new data must be a copy: of the `primary`, or also of a replica found `equal` to it'),
   },
+);
+
+export const catchUpNote = declareNote(
+  '<service>.catch-up',
+  'What a rebuilt server has to apply before its rebuild ends',
+  {
+    server: field.text('the identity of its data'),
+    epoch: field.number('of the primary'),
+    needs: field.text("the primary's position when the server was first seen to replicate"),
+  },
+);
+
+export const openAlterNote = declareNote(
+  '<service>.open-alter',
+  'The agent has stopped an applier that waited behind an ALTER without an end, and sets replication up again',
+  { executed: field.text('the GTIDs that the server had then') },
 );
 
 export const logsNote = declareNote('<service>.logs', 'What decides how long binary logs are kept', {

@@ -1,5 +1,6 @@
 /** Turns observations of the server into health verdicts: expected, found, why, and what a pass does not prove. Pure. */
 
+import { describeStandstill } from '../../failover/backlog/standstill.ts';
 import { isAtLeast } from '../../lib/version.ts';
 import { freeRatioMeasure, lowFreeRatio } from '../../model/disk-space.ts';
 import type { Reading } from '../../model/reading.ts';
@@ -81,7 +82,11 @@ export const replicationVerdict = (server: Reading<ServerState>, role: RecordedR
   return say(connecting ? 'degraded' : 'fail', found, replicationProblem(replication, server.value.version));
 };
 
-export const lagVerdict = (server: Reading<ServerState>, role: RecordedRole): CheckVerdict => {
+export const lagVerdict = (
+  server: Reading<ServerState>,
+  role: RecordedRole,
+  service = 'mysql',
+): CheckVerdict => {
   const say = defineCheck(
     'lag',
     'member',
@@ -94,6 +99,11 @@ export const lagVerdict = (server: Reading<ServerState>, role: RecordedRole): Ch
   const lag = server.value.replication?.lagSeconds;
   if (lag === undefined) return say('unknown', 'not reported', 'replication does not run');
   const measure = lagMeasure(lag);
+  const standstill = server.value.replication?.standstill;
+  if (standstill !== undefined) {
+    const { because, remedy } = describeStandstill(standstill.cause, service);
+    return { ...say('degraded', `${lag} s`, `${because}: ${remedy}`), measure };
+  }
   return { ...say(lag <= maxLagSeconds ? 'pass' : 'degraded', `${lag} s`, 'the server says so'), measure };
 };
 

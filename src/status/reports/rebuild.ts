@@ -38,8 +38,11 @@ export interface RebuildReport {
   /** Absent until a rebuild has started. */
   readonly begun?: {
     readonly steps: readonly RebuildStep[];
-    /** `dropped`: the rebuild has since been refused, and the server still has its old data. See `reasons`. */
-    readonly result?: 'done' | 'dropped';
+    /**
+     * `dropped`: the rebuild has since been refused, and the server still has its old data. See `reasons`. `failed`: the new
+     * server's applier has stopped at an error before it had caught up.
+     */
+    readonly result?: 'done' | 'dropped' | 'failed';
     /** ms since it started. */
     readonly elapsedMs: number;
     /** What the server is waiting for. */
@@ -77,7 +80,8 @@ const sourceOf = (plan: RebuildPlan, room: RebuildRoom): string => {
   const { from, writer, bytesPerSecond = usualRate } = plan;
   if (from === undefined) return `it fetches everything from the binary logs of ${nameOf(writer)}`;
   const ms = Math.max(1, Math.round((plan.comingBytes ?? newBytes(plan, room)) / bytesPerSecond)) * 1_000;
-  return `it gets a copy from ${nameOf(from)}: at ${showSize(bytesPerSecond)}/s about ${showDuration(ms)}`;
+  const why = plan.copy === undefined ? '' : ', since the primary may have data that no log has';
+  return `it gets a copy from ${nameOf(from)}${why}: at ${showSize(bytesPerSecond)}/s about ${showDuration(ms)}`;
 };
 
 const commitsOf = ({ acknowledging, writer }: RebuildPlan): readonly string[] => {

@@ -24,6 +24,13 @@ describe('a rebuild', () => {
     expect(rebuild.order()).toMatchObject({ toldSince: clock.now().mono });
   });
 
+  it('keeps the copy that its plan requires, because the stopped server no longer shows why', async () => {
+    const { rebuild, world } = setUp();
+    world.view = { ...untouched, decision: { ...plan, copy: 'equal' } };
+    await rebuild.ask(wish, true);
+    expect(rebuild.order()).toMatchObject({ kind: 'go', copy: 'equal' });
+  });
+
   it('does not go without room for both, unless the old data is given up', async () => {
     const { rebuild, world } = setUp();
     world.dataBytes = 56 * GiB;

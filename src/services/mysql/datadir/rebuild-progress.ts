@@ -8,10 +8,10 @@ import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { RebuildDecision, RebuildStep, RebuildView } from '../../../model/rebuild.ts';
 import type { RoleRecord } from '../../../model/roles.ts';
-import { errantNote, joinedNote, rebuildNote } from '../notes.ts';
+import { errantNote, joinedNote, openAlterNote, rebuildNote } from '../notes.ts';
 import type { Observed } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
-import { isPurged } from '../replication/desired/broken.ts';
+import { hasApplierFailed, isPurged } from '../replication/desired/broken.ts';
 import { markerOf } from '../replication/desired/role-input.ts';
 import { foreignEntries } from './desired/foreign.ts';
 
@@ -24,6 +24,7 @@ const errantMs = 60_000;
 const isBroken = (service: string, { at, state }: Facts, { unit, server }: Observed): boolean => {
   if (server.kind === 'unknown') return unit.kind === 'known' && unit.value.active === 'failed';
   const { replication } = server.value;
+  if (replication?.standstill !== undefined) return replication.standstill.cause !== 'alter';
   if (replication?.io === 'running' && replication.sql === 'running') return false;
   const { gtids, since } = errantNote(service).read(state);
   const isErrant = gtids.length > 0 && since !== undefined && at.wall - since >= errantMs;
@@ -31,8 +32,15 @@ const isBroken = (service: string, { at, state }: Facts, { unit, server }: Obser
   return isErrant || (isStopped && replication.error !== '');
 };
 
+/** The applier's error, unless the agent gets past it by itself. */
+const hasFailed = (service: string, { state }: Facts, { server }: Observed): boolean => {
+  const replication = server.kind === 'known' ? server.value.replication : undefined;
+  if (replication === undefined || !hasApplierFailed(replication)) return false;
+  return !replication.tableFull && !replication.relayDamaged && openAlterNote(service).isEmpty(state);
+};
+
 /**
- * The rebuild in progress. It is noted when the old data is moved aside, and ends when the new server replicates or has been
+ * The rebuild in progress. It is noted when the old data is moved aside, and ends when the new server has caught up or has been
  * promoted.
  */
 export const rebuildProgress = (
@@ -55,7 +63,8 @@ export const rebuildProgress = (
   ];
   const steps = seen.filter(([, so]) => so).map(([step]) => step);
   const broken = server !== undefined && isBroken(service, facts, observed) ? { broken: true as const } : {};
-  return { going: { of, at, steps, ...broken } };
+  const failed = server !== undefined && hasFailed(service, facts, observed) ? { failed: true as const } : {};
+  return { going: { of, at, steps, ...broken, ...failed } };
 };
 
 /** The server's data was never used, so there is nothing that an operator may want to inspect. */

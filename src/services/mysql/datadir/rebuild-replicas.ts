@@ -1,7 +1,6 @@
 /** Whether the other replicas can do without this one while it is rebuilt: for the newest rows, and to acknowledge. Pure. */
 
 import { nameOfVoter } from '../../../cluster/members/digest.ts';
-import { serverReport } from '../../../failover/role/server-report.ts';
 import { peerStatus } from '../../../model/peer.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Voter } from '../../../model/roles.ts';
@@ -10,17 +9,21 @@ import { maxLagSeconds } from '../../../model/verdict.ts';
 import { acknowledgersOf, otherReplicas, reportedBy } from '../../common/replication/rebuild-scope.ts';
 import { haltOf } from '../replication/desired/broken.ts';
 import type { RebuildContext } from './rebuild-context.ts';
+import { donorReportOf } from './report.ts';
 
-/** Whether replication is broken on all replicas. Waiting will not help then, so one of them has to be rebuilt first. */
+/** Whether replication is broken or stands still on all replicas. Waiting will not help then, so one of them has to be rebuilt first. */
 const allAreBroken = (context: RebuildContext): boolean => {
   const server = lastKnown(context.observed.server)?.value;
   const others = otherReplicas(context);
-  const isBroken = ({ instance }: Voter): boolean =>
-    serverReport.anyAge(peerStatus(context.facts, instance), context.service).halted === 'broken';
-  const applies = ({ instance }: Voter): boolean => reportedBy(context, instance).lagSeconds !== undefined;
+  const isBroken = ({ instance }: Voter): boolean => {
+    const { halted, standstill } = donorReportOf(peerStatus(context.facts, instance), context.service);
+    return halted === 'broken' || standstill !== undefined;
+  };
+  const applies = (voter: Voter): boolean =>
+    !isBroken(voter) && reportedBy(context, voter.instance).lagSeconds !== undefined;
   return (
     server !== undefined &&
-    haltOf(server).halted === 'broken' &&
+    (haltOf(server).halted === 'broken' || server.replication?.standstill !== undefined) &&
     others.some(isBroken) &&
     !others.some(applies)
   );

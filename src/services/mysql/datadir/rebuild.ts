@@ -4,9 +4,10 @@
  */
 
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
+import { comparisonReport } from '../../../failover/role/comparison-report.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
-import type { RebuildDecision, RebuildPlan, RebuildView } from '../../../model/rebuild.ts';
+import type { RebuildDecision, RebuildPlan, RebuildView, RequiredCopy } from '../../../model/rebuild.ts';
 import type { NoPlan } from '../../common/replication/rebuild-scope.ts';
 import {
   acknowledgersOf,
@@ -15,10 +16,11 @@ import {
   reportedBy,
 } from '../../common/replication/rebuild-scope.ts';
 import { showErrant } from '../gtid/select.ts';
-import { errantNote } from '../notes.ts';
+import { errantNote, rebuildNote } from '../notes.ts';
 import type { Observed } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
 import { repairObjections, repairSeen } from '../rejoin/repair.ts';
+import { hasApplierFailed } from '../replication/desired/broken.ts';
 import { incarnationOf, markerOf } from '../replication/desired/role-input.ts';
 import { errantApart, errantBeside } from '../replication/errant.ts';
 import { dialectOf } from '../source/dialect.ts';
@@ -28,14 +30,33 @@ import { keptPath, type Marker } from './marker.ts';
 import type { RebuildContext } from './rebuild-context.ts';
 import { rebuildObjections } from './rebuild-objections.ts';
 import { causeOf, isWritablePrimary, rebuildProgress } from './rebuild-progress.ts';
+import { mayDiffer } from './report.ts';
 
 type Input = ProfileInput<MysqlOptions>;
+
+/** The primary's logs have led to this data, or its backups may hold it. So they would lead to the same fault. */
+const hasFaultyData = (service: string, facts: Facts, observed: Observed): boolean => {
+  const replication = lastKnown(observed.server)?.value.replication;
+  const isStuck = replication && (hasApplierFailed(replication) || replication.standstill !== undefined);
+  return isStuck === true || mayDiffer(comparisonReport.own(facts, service));
+};
+
+/** An order keeps its choice, because the server is stopped for it. After a copy that has failed too, only the primary is left. */
+const requiredCopy = (service: string, facts: Facts, observed: Observed): RequiredCopy | undefined => {
+  const order = facts.rebuild;
+  const ordered = order?.kind === 'forget' ? undefined : order?.copy;
+  if (ordered !== undefined) return ordered;
+  if (rebuildNote(service).read(facts.state).copy !== undefined) return 'primary';
+  return hasFaultyData(service, facts, observed) ? 'equal' : undefined;
+};
 
 const contextOf = (input: Input, facts: Facts, observed: Observed): RebuildContext | NoPlan => {
   const scope = rebuildScopeOf(input, facts, incarnationOf(facts, observed));
   if ('kind' in scope) return scope;
   const { cluster, incarnation } = scope;
-  return { ...scope, observed, seed: seedFrom(facts, observed, input.service, 0, { cluster, incarnation }) };
+  const copy = requiredCopy(input.service, facts, observed);
+  const seed = seedFrom(facts, observed, input.service, 0, { cluster, incarnation }, copy);
+  return { ...scope, observed, seed, ...(copy && { copy }) };
 };
 
 /** Only data that is known to be this cluster's is rebuilt. An operator must decide about any other data. */
@@ -69,12 +90,13 @@ const errantOf = (context: RebuildContext): Pick<RebuildPlan, 'errant' | 'since'
 };
 
 const isHealthyReplica = (
-  { observed, primary }: RebuildContext,
+  { service, facts, observed, primary }: RebuildContext,
   { errant }: Pick<RebuildPlan, 'errant'>,
 ): boolean => {
   const replication = lastKnown(observed.server)?.value.replication;
   const runs = replication?.io === 'running' && replication.sql === 'running';
-  return runs && replication.host === primary.address && errant?.length === 0;
+  const follows = runs && replication.host === primary.address && errant?.length === 0;
+  return follows && !hasFaultyData(service, facts, observed);
 };
 
 const emptiedOf = ({ observed, seed }: RebuildContext): Pick<RebuildPlan, 'emptied'> => {
@@ -84,7 +106,7 @@ const emptiedOf = ({ observed, seed }: RebuildContext): Pick<RebuildPlan, 'empti
 };
 
 const planOf = (input: Input, context: RebuildContext, marker: Marker): RebuildPlan => {
-  const { observed, seed, primary } = context;
+  const { observed, seed, primary, copy } = context;
   const { options, config } = input;
   const space = lastKnown(observed.datadir)?.value;
   const bytesPerSecond = options.copy?.rate
@@ -98,6 +120,7 @@ const planOf = (input: Input, context: RebuildContext, marker: Marker): RebuildP
     datadir: options.datadir,
     writer: primary,
     ...(seed.kind === 'copy' ? { from: seed.from } : {}),
+    ...(copy && { copy }),
     ...(typeof comingBytes === 'number' ? { comingBytes } : {}),
     ...errantOf(context),
     ...acknowledgersOf(context),

@@ -1,4 +1,6 @@
 /** What a member publishes for those that get their data from it, and for those that keep binary logs for it. Pure. */
+import { standstillReport } from '../../../failover/backlog/standstill.ts';
+import { comparisonReport } from '../../../failover/role/comparison-report.ts';
 import type { ServerReport } from '../../../failover/role/server-report.ts';
 import { serverReport } from '../../../failover/role/server-report.ts';
 import { field } from '../../../model/fields.ts';
@@ -15,7 +17,9 @@ export const copiesReport = declareReport("Copies of a MySQL or MariaDB server's
 });
 
 /** All that is asked of a donor. */
-export type DonorReport = ServerReport & ReportOf<typeof copiesReport>;
+export type DonorReport = ServerReport &
+  ReportOf<typeof copiesReport> &
+  Partial<ReportOf<typeof comparisonReport> & ReportOf<typeof standstillReport>>;
 
 export const donorReportOf = (
   status: Pick<PeerStatus, 'services'> | undefined,
@@ -23,4 +27,12 @@ export const donorReportOf = (
 ): DonorReport => ({
   ...serverReport.anyAge(status, service),
   ...copiesReport.anyAge(status, service),
+  ...comparisonReport.anyAge(status, service),
+  ...standstillReport.anyAge(status, service),
 });
+
+/** Its data differs from the primary's, or may since a crash. */
+export const mayDiffer = ({
+  differingTables = [],
+  awaitsComparison = false,
+}: Partial<ReportOf<typeof comparisonReport>>): boolean => differingTables.length > 0 || awaitsComparison;

@@ -93,7 +93,13 @@ const decideRebuild = (input: Input, facts: Facts, observed: Observed): RebuildD
     );
   const reasons = objectionsOf(input, scope, server);
   if (reasons.length > 0) return { kind: 'refuse', reasons };
-  const [[from = scope.primary], errant] = [donorsOf(input, facts), errantOf(input, facts, server)];
+  if (facts.rebuild?.kind === 'look' && facts.rebuild.copy !== undefined)
+    return refuseRebuild(
+      "--copy is for MariaDB and MySQL: PostgreSQL's replicas are physical copies of the primary, and any of them will do",
+      'leave --copy out',
+    );
+  const [from = scope.primary] = donorsOf(input, facts);
+  const errant = errantOf(input, facts, server);
   const { dataBytes } = reportBy(input, facts, from.instance);
   const { freeBytes = 0, totalBytes = 0 } = memberDiskOf(observed) ?? {};
   const plan: RebuildPlan = {

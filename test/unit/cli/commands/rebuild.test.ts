@@ -58,6 +58,14 @@ const planText = `this server would be rebuilt with the data of the cluster:
 `;
 
 describe('agent rebuild', () => {
+  it('exits 1 if the new applier fails, and its remedy asks for a copy', async () => {
+    const asked = await daemon(begun({}), begun({ result: 'failed', waiting: 'error 1146' }));
+    const { code, stdout } = await host.agent(['rebuild', '--yes']);
+    expect({ code, stdout }).toEqual({ code: 1, stdout: expect.stringContaining('error 1146') });
+    await host.agent(/agent (rebuild .*)/.exec(stdout)?.[1]?.split(' ') ?? []);
+    expect(asked.at(-1)).toBe('rebuild {"discards":false,"anyway":false,"copies":true} go');
+  });
+
   it('says what is lost, where the old data goes and which host is the donor, and that nothing was done', async () => {
     const asked = await daemon(rebuildReport(plan, { kept: [], room }));
     expect(await host.agent(['rebuild'])).toEqual({

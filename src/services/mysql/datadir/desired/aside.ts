@@ -103,7 +103,7 @@ const prepare = (
 const notesOver = (
   { service }: Input,
   facts: Facts,
-  { server: of, repairs }: Pick<Go, 'server' | 'repairs'>,
+  { server: of, repairs, copy }: Pick<Go, 'server' | 'repairs' | 'copy'>,
 ): NoteWrites => {
   // Somebody else may have made it replicate without the agent seeing that.
   const doubted = wasSaved(service, facts, of) ? [] : [unattachedNote];
@@ -111,7 +111,7 @@ const notesOver = (
   return Object.assign(
     {},
     ...over.map((one) => one(service).clear()),
-    rebuildNote(service).write({ of, at: facts.at.wall, repairs: repairs || undefined }),
+    rebuildNote(service).write({ of, at: facts.at.wall, repairs: repairs || undefined, copy }),
   );
 };
 

@@ -1,19 +1,22 @@
 /**
  * Chooses how an empty data directory is filled. The server starts blank if the primary's binary logs are short and complete.
- * Otherwise it gets a copy of a running server, and of the primary only if no replica can give one. Pure.
+ * Otherwise it gets a copy of a running server, and of the primary only if no replica can give one. A rebuild that
+ * requires a copy never starts blank. Pure.
  */
 
 import { highestClaim } from '../../../../cluster/record/epochs.ts';
 import { orderInForce } from '../../../../failover/upgrade/order.ts';
 import type { Facts } from '../../../../model/facts.ts';
 import { lastKnown, type Reading } from '../../../../model/reading.ts';
+import type { RequiredCopy } from '../../../../model/rebuild.ts';
 import type { UpgradeOrder } from '../../../../model/upgrade.ts';
 import { maxLagSeconds } from '../../../../model/verdict.ts';
+import { rebuildNote } from '../../notes.ts';
 import type { DialectName, Observed, PrimaryLogs } from '../../observed.ts';
 import { standInOf } from '../../rejoin/stand-in.ts';
 import { ofOneVersion } from '../../upgrade/donors.ts';
 import type { DonorReport } from '../report.ts';
-import { donorReportOf } from '../report.ts';
+import { donorReportOf, mayDiffer } from '../report.ts';
 
 export interface SeedPeer {
   readonly instance: string;
@@ -46,6 +49,7 @@ export interface SeedInput {
   /** The instance that gives the copy, because the primary is lost. */
   readonly standIn?: string | undefined;
   readonly upgrade?: UpgradeOrder | undefined;
+  readonly copy?: RequiredCopy | undefined;
 }
 
 const wait = (until: string, whom: readonly string[], because: string): Seed => ({
@@ -68,10 +72,24 @@ const whyNoDonor = ({ peers, dialect }: SeedInput): string => {
   return `no other host has both a reachable server and ${means}`;
 };
 
+/** Whether a replica's data will do. For a required copy it must be close too, or else the primary gives it. */
+const isSoundReplica = ({ copy, failures }: SeedInput, peer: SeedPeer): boolean => {
+  const { report } = peer;
+  if (report === undefined || mayDiffer(report) || report.standstill !== undefined) return false;
+  if (copy === undefined) return true;
+  const isClose = (lagOf(peer) ?? Number.POSITIVE_INFINITY) <= maxLagSeconds;
+  // Every other attempt goes to the primary.
+  return copy === 'equal' && report.equalAt !== undefined && isClose && failures % 2 === 0;
+};
+
 /** Chooses the donor of the copy. */
 const chooseDonor = (input: SeedInput & { readonly writer: string }): Seed => {
-  const { peers, writer, failures } = input;
-  const because = `the binary logs of ${writer} no longer reach back to the first transaction`;
+  const { writer, failures } = input;
+  const because =
+    input.copy === undefined
+      ? `the binary logs of ${writer} no longer reach back to the first transaction`
+      : `this rebuild needs a copy of ${writer}, which may have data that no log has`;
+  const peers = input.peers.filter((peer) => peer.instance === writer || isSoundReplica(input, peer));
   const donors = ofOneVersion(input.upgrade, peers, writer, failures).filter(
     ({ report }) => report?.givesCopies === true && report.delaySeconds === undefined,
   );
@@ -87,7 +105,9 @@ const chooseDonor = (input: SeedInput & { readonly writer: string }): Seed => {
     );
   if (from !== undefined)
     return { kind: 'copy', from: { instance: from.instance, address: from.address }, because };
-  const names = (replicas.length > 0 ? replicas : peers).map(({ instance }) => instance);
+  const names = (replicas.length > 0 ? replicas : input.copy ? peers : input.peers).map(
+    ({ instance }) => instance,
+  );
   return replicas.length > 0
     ? wait('a replica that can provide a copy has caught up', names, because)
     : wait('another server can provide a copy', names, `${because}, and ${whyNoDonor(input)}`);
@@ -116,9 +136,10 @@ export const decideSeed = (input: SeedInput): Seed => {
       `a new server replays them, or else needs a copy: ${source.because}`,
     );
   }
-  if (source.value === 'whole' || writer === undefined) return { kind: 'blank' };
+  const needsCopy = source.value === 'cut' || input.copy !== undefined;
+  if (writer === undefined || (source.value === 'whole' && !needsCopy)) return { kind: 'blank' };
   const seed = chooseDonor({ ...input, writer });
-  if (source.value === 'cut') return seed;
+  if (needsCopy) return seed;
   const isQuicker = seed.kind === 'copy' && seed.from.instance !== writer && input.failures < triesBeforeLogs;
   return isQuicker ? { ...seed, because: longLogs } : { kind: 'blank' };
 };
@@ -130,6 +151,7 @@ export const seedFrom = (
   service: string,
   failures: number,
   { cluster, incarnation }: { readonly cluster: string; readonly incarnation: string },
+  copy = rebuildNote(service).read(facts.state).copy,
 ): Seed => {
   const record = lastKnown(facts.roles)?.value;
   return decideSeed({
@@ -141,6 +163,7 @@ export const seedFrom = (
       return { instance, address, ...(isSameCluster && { report: donorReportOf(status, service) }) };
     }),
     failures,
+    copy,
     upgrade: orderInForce(facts, service),
     standIn: standInOf(service, facts)?.instance,
   });

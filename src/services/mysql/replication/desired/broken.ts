@@ -2,8 +2,9 @@
 
 import { hopelessStep } from '../../../../model/state.ts';
 import { maxLagSeconds } from '../../../../model/verdict.ts';
-import type { RefuseWant } from '../../../../model/want.ts';
-import { refuse, sql as sqlStep } from '../../desired/steps.ts';
+import type { RefuseWant, Want } from '../../../../model/want.ts';
+import { note, refuse, sql as sqlStep } from '../../desired/steps.ts';
+import { catchUpNote, rebuildNote } from '../../notes.ts';
 import type { ReplicationState, ServerState } from '../../observed.ts';
 import { maxBehind } from '../../verdicts.ts';
 import type { ReplicaContext } from './context.ts';
@@ -15,6 +16,29 @@ export const isCaughtUp = ({ dialect, decision, present }: ReplicaContext): bool
   const lag = replication?.lagSeconds ?? Number.POSITIVE_INFINITY;
   if (lag > maxLagSeconds || decision.executed === undefined) return false;
   return (dialect.behind(executed, decision.executed) ?? maxBehind + 1) <= maxBehind;
+};
+
+/**
+ * Ends a rebuild once the new server has applied all that the primary had when it began to replicate. A small lag is not
+ * enough: the transaction that stops the applier may be among the last few.
+ */
+export const catchUpWants = (follow: ReplicaContext): readonly Want[] => {
+  const { stage, input, facts, dialect, decision, present } = follow;
+  const rebuild = rebuildNote(input.service);
+  const catchUp = catchUpNote(input.service);
+  if (rebuild.isEmpty(facts.state) || decision.executed === undefined) return [];
+  const { server } = present.marker;
+  const { epoch } = decision;
+  const noted = catchUp.read(facts.state);
+  const goal = noted.server === server && noted.epoch === epoch ? noted.needs : undefined;
+  const needs = goal ?? decision.executed;
+  const isDelayed = present.server.replication?.delaySeconds !== undefined;
+  if (isCaughtUp(follow) && (isDelayed || dialect.behind(present.server.executed, needs) === 0))
+    return [
+      note(stage, 'rebuilt', { notes: { ...rebuild.clear(), ...catchUp.clear() } }, 'it has caught up'),
+    ];
+  const notes = catchUp.write({ server, epoch, needs });
+  return goal === undefined ? [note(stage, 'catch-up', { notes }, 'the rebuild ends at this position')] : [];
 };
 
 /** How long a reset that was refused five times is not tried again, ms. Its cause may be a full disk that somebody has cleared. */
@@ -56,16 +80,18 @@ export const isAtTornEnd = ({ io, sql, error }: ReplicationState): boolean =>
 const isMissing = (error: string): boolean =>
   isFatal(error, /not in the \w+'s binlog|missing the GTID|has more GTIDs than|could not find first log/i);
 
+/** The applier has stopped at a transaction that it cannot apply. */
+export const hasApplierFailed = ({ sql, applierError }: ReplicationState): boolean =>
+  sql === 'stopped' && applierError !== '';
+
 /** The remedy when only a rebuild helps; undefined while replication may recover by itself. */
-export const needsData = (
-  { io, sql, error, applierError }: ReplicationState,
-  isAutomatic = false,
-): string | undefined => {
+export const needsData = (replication: ReplicationState, isAutomatic = false): string | undefined => {
+  const { io, error } = replication;
   if (isAutomatic && io === 'stopped' && isPurged(error))
     return 'the replica is rebuilt automatically in a few minutes, unless agent rebuild reports an obstacle, data loss or kept data; to start now: agent rebuild --yes';
   if (io === 'stopped' && (isPurged(error) || isMissing(error)))
     return "replication cannot resume from this position: agent rebuild replaces this server's data with the cluster's";
-  if (sql === 'stopped' && applierError !== '')
+  if (hasApplierFailed(replication))
     return "if the cause cannot be fixed, agent rebuild replaces this server's data with the cluster's";
   return undefined;
 };

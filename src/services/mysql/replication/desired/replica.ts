@@ -18,7 +18,6 @@ import {
   followingNote,
   joinedNote,
   outOfSpaceNote,
-  rebuildNote,
   renewalNote,
   strandedNote,
   tornSourceNote,
@@ -30,10 +29,11 @@ import { sourceTls, wrongTls } from '../../tls/replication.ts';
 import { notesOf } from '../durability.ts';
 import { attachWants, isLossless, stillWitness } from './acknowledging.ts';
 import { applyWants } from './apply-received.ts';
-import { isAtTornEnd, isCaughtUp, needsData, resetName, resetOf } from './broken.ts';
+import { catchUpWants, isAtTornEnd, isCaughtUp, needsData, resetName, resetOf } from './broken.ts';
 import type { ReplicaContext } from './context.ts';
 import { errantNow, errantWants } from './errant.ts';
 import { disconnectWant } from './fence.ts';
+import { openAlterWants } from './open-alter.ts';
 import { repointedOf, takeover } from './repointed.ts';
 import { fruitlessRecovery, isDrained, isDrainObsolete, isPrimaryWritable, isStranded } from './stranded.ts';
 
@@ -322,8 +322,8 @@ const whileFollowing = (
     // Keep the noted password tag. A new password that was noted without being set would never be set.
     const { credential: handed = loginTag(credential) } = noted;
     const following = noteFollowing(follow, handed, because, fruitless);
-    const over = isCaughtUp(follow) ? [...passing, rebuildNote, joinedNote] : passing;
-    return [...(isNoted ? [] : [following]), ...forget(follow, over)];
+    const over = isCaughtUp(follow) ? [...passing, joinedNote] : passing;
+    return [...(isNoted ? [] : [following]), ...forget(follow, over), ...catchUpWants(follow)];
   }
   if (replication !== undefined && isAtTornEnd(replication) && isPrimaryWritable(follow))
     return passTornEnd(follow, credential);
@@ -374,6 +374,9 @@ const repointedWants = (follow: ReplicaContext, credential: Credential): readonl
   }
 };
 
+const setUpAgain = (follow: ReplicaContext, credential: Credential, because: string): readonly Want[] =>
+  (isHere(follow) ? undefined : errantWants(follow)) ?? setUp(follow, credential, because);
+
 export const replicationWants = (follow: ReplicaContext): readonly Want[] => {
   const { input, facts } = follow;
   const credential = lastKnown(facts.secrets)?.value.credentials['replication'];
@@ -381,10 +384,11 @@ export const replicationWants = (follow: ReplicaContext): readonly Want[] => {
     const because = facts.secrets.kind === 'unknown' ? facts.secrets.because : 'it has no key replication';
     return [waitFor('barrier', 'the secret is read', ['the secret'], because)];
   }
+  const passingAlter = openAlterWants(follow, (because) => setUpAgain(follow, credential, because));
+  if (passingAlter !== undefined) return passingAlter;
   const reset = resetOf(follow);
   if (typeof reset === 'object') return [reset];
-  if (reset !== undefined)
-    return (isHere(follow) ? undefined : errantWants(follow)) ?? setUp(follow, credential, reset);
+  if (reset !== undefined) return setUpAgain(follow, credential, reset);
   const noted = followingNote(input.service).read(facts.state);
   if (noted.epoch === follow.decision.epoch && !isHere(follow)) return repointedWants(follow, credential);
   const because = whySetUp(follow, noted);

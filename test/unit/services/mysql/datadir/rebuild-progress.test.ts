@@ -117,16 +117,19 @@ describe('a server that is being rebuilt', () => {
   });
 
   it('is done once it has what the primary has, and not when its threads start', () => {
-    const facts = (executed: string) =>
-      told(
-        wants(
-          replica({}, { executed }),
-          { state: noted({}, { 'mysql.rebuild': { of: 'old', at: 7 } }) },
-          '0-1-5000',
-        ),
-      );
-    expect(facts('0-1-5')).not.toContain('mysql/role/state.note/over');
-    expect(facts('0-1-4999')).toContain('mysql/role/state.note/over');
+    const stepsAt = (executed: string, more: JsonObject = {}) => {
+      const state = noted({}, { 'mysql.rebuild': { of: 'old', at: 7 }, ...more });
+      return told(wants(replica({}, { executed }), { state }, '0-1-5000'));
+    };
+    const done = 'mysql/role/state.note/rebuilt';
+    expect(stepsAt('0-1-5')).not.toContain(done);
+    // The last transaction may be the one that stops the applier.
+    expect(stepsAt('0-1-4999')).toEqual(['mysql/role/state.note/catch-up']);
+    expect(stepsAt('0-1-5000')).toContain(done);
+    // A primary under load is always ahead.
+    const goal = { 'mysql.catch-up': { server: by.serverOf('i-2'), epoch: 1, needs: '0-1-4990' } };
+    expect(stepsAt('0-1-4989', goal)).toEqual([]);
+    expect(stepsAt('0-1-4990', goal)).toContain(done);
   });
 
   it('forgets that it began with a backup once it has caught up', () => {
