@@ -48,7 +48,7 @@ export const replicaPart = (
   return archive === location ? {} : { idle: `the primary archives to ${archive}, not to ${location}` };
 };
 
-/** The primary's third run after the one that found a backup due, ms. */
+/** How long the primary waits for a replica to begin a backup that is due, ms. */
 const patienceMs = 40 * 60_000;
 
 export const primaryPart = (

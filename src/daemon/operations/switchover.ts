@@ -10,7 +10,6 @@ import { differenceOf } from '../../failover/switchover/comparison.ts';
 import { decideSwitchover } from '../../failover/switchover/decide.ts';
 import { answerTo, failureOf, progressOf } from '../../failover/switchover/progress.ts';
 import { type SwitchoverReport, switchoverReport } from '../../failover/switchover/report.ts';
-import { slotLossOf } from '../../failover/switchover/slots.ts';
 import { messageOf } from '../../lib/message.ts';
 import { again, poll } from '../../lib/poll.ts';
 import type { SwitchoverOrder } from '../../model/election.ts';
@@ -25,6 +24,7 @@ import type {
 import type { SwitchoverControl } from '../http/routes.ts';
 import type { Inquirer } from './inquiry.ts';
 import { freshMs, identityUnread, type OperationDeps } from './operation.ts';
+import { slotLossOf } from './slot-copies.ts';
 
 export interface SwitchoverDeps extends OperationDeps {
   readonly service: ServicePorts;
@@ -155,7 +155,7 @@ export class Switchover implements SwitchoverControl {
     const [{ mono }, done] = [clock.now(), inquirer.checkpoint(plan)];
     const isBrief = await Promise.race([done, clock.sleep(briefMs)]);
     // A new slot's copy takes some seconds.
-    if (isBrief && (how.takesBacklog || this.#losses(plan).length === 0)) return undefined;
+    if (isBrief && (how.takesBacklog || (await this.#losses(plan, false)).length === 0)) return undefined;
     const refusal = this.#isUnderWay(how);
     if (refusal !== undefined) return switchoverReport(refusal);
     const begun = { plan, mono, checkpointSince: mono };
@@ -243,9 +243,10 @@ export class Switchover implements SwitchoverControl {
     return { facts, own, errant, ...(target === undefined ? {} : { target }) };
   }
 
-  #losses(plan: SwitchoverPlan): readonly Objection[] {
+  async #losses(plan: SwitchoverPlan, isForced: boolean): Promise<readonly Objection[]> {
     const { facts, status: own } = this.#deps.agent;
-    return facts && own ? [...differenceOf(plan, { facts, own }), ...slotLossOf(plan, { facts, own })] : [];
+    const differences = facts && own ? differenceOf(plan, { facts, own }) : [];
+    return [...differences, ...(await slotLossOf(this.#deps, plan, isForced))];
   }
 
   /** The plan, unless it would lose data or a slot, or a lock, a long statement or a backlog would stall the writes. */
@@ -253,7 +254,7 @@ export class Switchover implements SwitchoverControl {
     plan: SwitchoverPlan,
     { go, force, takesBacklog }: SwitchoverFlags,
   ): Promise<SwitchoverDecision> {
-    const losses = this.#losses(plan);
+    const losses = await this.#losses(plan, takesBacklog);
     if (losses.length > 0 && !takesBacklog) return { kind: 'refuse', reasons: losses };
     const answers = await this.#deps.inquirer?.ask(plan, go && force, go);
     const { blockers = [], behind = false, rollbacks = [] } = answers ?? {};

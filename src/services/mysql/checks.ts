@@ -126,7 +126,7 @@ export const check = (
       listenVerdict(login, role, input.options.port),
       loginVerdict(isDelayed && login.kind === 'refused' ? lateLogin(login) : login),
       replicationVerdict(server, role),
-      lagVerdict(timely, role),
+      lagVerdict(timely, role, input.service),
       gapVerdict(timely, role, primaryExecuted, dialect),
       errantVerdict(server, role, primaryExecuted, { errant }, isOpen),
       readOnlyVerdict(server, role, bypassRules(input, base, observed)),

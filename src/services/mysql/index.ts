@@ -3,6 +3,7 @@
 import { clusterPause } from '../../cluster/pause.ts';
 import { rewindReport } from '../../cluster/reports/rewind.ts';
 import type { Profile, ProfileInput } from '../../engine/profile/profile.ts';
+import { standstillReport } from '../../failover/backlog/standstill.ts';
 import type { ServerReport } from '../../failover/role/server-report.ts';
 import { serverReport } from '../../failover/role/server-report.ts';
 import { noStoreOf } from '../../failover/role/store-outage.ts';
@@ -104,6 +105,7 @@ export const publish = (observed: Observed): Published => {
   return {
     ...always,
     ...copiesReport.write({ watchedSince: observed.watchedSince }),
+    ...standstillReport.write({ standstill: replication?.standstill?.cause }),
     ...serverReport.write({
       version,
       blank,

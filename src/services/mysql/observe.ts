@@ -35,6 +35,7 @@ import type { Seen } from './replication/durability.ts';
 import { observeEquipment } from './replication/equipment.ts';
 import { readLockout } from './replication/lockout.ts';
 import { observeWitness } from './replication/observe-witness.ts';
+import { withStandstill } from './replication/standstill.ts';
 import { watchedSince } from './replication/watched.ts';
 import { readServerState } from './server-state.ts';
 import { observeSettings } from './settings/observe-settings.ts';
@@ -190,7 +191,8 @@ export const observe = async (
     boot: base.host.bootId,
   };
   const asking = readServerState(ports, dialect, run, ctx);
-  const server = await attempt(base.at, () => asking);
+  const reading = { sql: ports.sql, socket: options.socket, dialect, now: base.at.mono };
+  const server = await attempt(base.at, async () => withStandstill(await asking, reading, ctx));
   const isFull = await asking.then(({ semiSync }) => semiSync?.connectionsFull === true, isThrottled);
   const because = stopped ? `${dialect.unit} is ${unit.value.active}` : undefined;
   const isDown = unit.kind === 'known' && ['inactive', 'failed'].includes(unit.value.active);

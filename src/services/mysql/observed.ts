@@ -1,6 +1,7 @@
 /** The types of one observation of this host's server. Whatever could not be read is unknown, with the reason. */
 
 import type { LogTail } from '../../binlog/tail.ts';
+import type { Standstill } from '../../failover/backlog/standstill.ts';
 import type { SecurityModule } from '../../model/confinement.ts';
 import type { CopyProgress } from '../../model/copy.ts';
 import type { Reading } from '../../model/reading.ts';
@@ -63,6 +64,8 @@ export interface ReplicationState {
   readonly applierError: string;
   /** That error is 1114: InnoDB fails a statement that cannot extend its table, where a log would wait for space. */
   readonly tableFull?: true;
+  /** The applier runs, and applies nothing. Absent in a brief reading. */
+  readonly standstill?: Standstill;
   readonly received: Received;
   /** The GTIDs that the receiver reports. On MariaDB they include what a start of replication has dropped since. */
   readonly retrieved?: string;

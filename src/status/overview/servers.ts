@@ -1,12 +1,13 @@
 /** Each database server beside the recorded primary: what it does now, and what is wrong with that. Pure. */
 
+import { describeStandstill, standstillReport } from '../../failover/backlog/standstill.ts';
 import { refusalChecks } from '../../model/forecast.ts';
 import type { OverviewMember } from '../../model/overview.ts';
 import { endLag } from '../../model/remedies.ts';
 import { maxLagSeconds } from '../../model/verdict.ts';
 import type { Finding } from './causes.ts';
 import { isDiskStalled } from './disks.ts';
-import { type Host, type OverviewInput, partsOf } from './input.ts';
+import { type Host, type OverviewInput, onHost, partsOf } from './input.ts';
 import { isFormerPrimary } from './lost-primary.ts';
 import {
   down,
@@ -117,9 +118,13 @@ export const replicaOf = (
     const row = { parts, ...state, streams: false, ...(source && { follows: source.member.id }) };
     return { ...server, row, problems: [...errantProblems, findingOf(host, problem)] };
   }
-  const lags = lagSeconds > maxLagSeconds + (publishedByHost(host, service).delaySeconds ?? 0);
+  const { standstill } = standstillReport.anyAge(host.status, service);
+  const stands = standstill && describeStandstill(standstill, service);
+  const lags =
+    stands !== undefined || lagSeconds > maxLagSeconds + (publishedByHost(host, service).delaySeconds ?? 0);
   const state = lags ? 'lagging' : 'streaming';
-  const because = `it is ${lagSeconds} s behind`;
+  const because = stands?.because ?? `it is ${lagSeconds} s behind`;
+  const remedy = stands ? onHost(stands.remedy, host) : endLag;
 
   const late = host.status.serving?.silent === 'slow' ? [slow(host)] : [];
   return {
@@ -133,7 +138,7 @@ export const replicaOf = (
     row: { parts, state, follows: primary.member.id, streams: true, lagSeconds, ...note },
     problems: [
       ...errantProblems,
-      ...(lags ? [findingOf(host, { state, severity: 'degraded', because, remedy: endLag })] : late),
+      ...(lags ? [findingOf(host, { state, severity: 'degraded', because, remedy })] : late),
     ],
   };
 };

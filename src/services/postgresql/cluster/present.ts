@@ -301,6 +301,7 @@ export const publishMember = (input: Input, observed: Observed, facts: Facts): P
     // The primary alone decides whose acknowledgements count.
     ...publishInSync(input, facts, {
       mute: false,
+      unit: observed.unit,
       replica: typeof present === 'string' ? undefined : replicaOf(present),
     }),
   };
