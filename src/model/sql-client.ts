@@ -4,6 +4,8 @@ export interface SqlClient {
   /** The server's own client, with the options that connect it. */
   readonly argv: readonly string[];
   readonly env?: { readonly [name: string]: string };
+  /** The beginning of PGOPTIONS. The caller's own follow, and so win. */
+  readonly pgOptions?: string;
   /** The client's option that takes statements. */
   readonly executeOption: string;
   /** Beginnings of the options that would take the session's protection away. */

@@ -1,10 +1,11 @@
 /** Runs pgBackRest and PostgreSQL's programs as the server's account, and turns their failures into errors with a remedy. */
+import { readFile } from 'node:fs/promises';
 import { type ChildOptions, runChild } from '../../host/processes/child.ts';
 import { complaint, succeeded } from '../../host/processes/failed.ts';
 import type { RunResult } from '../../host/processes/port.ts';
 import { describeTarget } from '../../model/backup.ts';
 import { OperatorError } from '../../model/errors.ts';
-import { superuserSession } from '../../model/postgresql-session.ts';
+import { superuserSessionOn } from '../../model/postgresql-session.ts';
 import type { Repository } from '../../model/repository.ts';
 import { isAccessible } from '../runner/tool.ts';
 
@@ -96,15 +97,18 @@ export const pgbackrestOf = ({ configPath, stanza }: Repository): readonly strin
   `--stanza=${stanza}`,
 ];
 
+/** pgBackRest's own session is idle while it copies the files. */
+const sessionOf = async ({ server }: Repository): Promise<string> =>
+  superuserSessionOn(await readFile(`${server.datadir}/PG_VERSION`, 'utf8').then(Number, () => undefined));
+
 export const pgbackrest = async (
   { onOutput, ...work }: Work & Pick<How, 'onOutput'>,
   ...args: readonly string[]
 ): Promise<string> => {
-  const result = await runAsServer(
-    work,
-    [...pgbackrestOf(work.repository), ...args],
-    onOutput && { onOutput },
-  );
+  const result = await runAsServer(work, [...pgbackrestOf(work.repository), ...args], {
+    env: { PGOPTIONS: await sessionOf(work.repository) },
+    ...(onOutput && { onOutput }),
+  });
   if (succeeded(result)) return result.stdout;
   throw pgbackrestError(work.repository, result.stderr.trim() === '' ? complaint(result) : result.stderr);
 };
@@ -134,7 +138,7 @@ export const client = async (
   at: Socket,
   argv: readonly string[],
   database = 'postgres',
-  options = superuserSession,
+  options = superuserSessionOn(Number(at.version)),
 ) => {
   const [name = '', ...args] = argv;
   const env = {

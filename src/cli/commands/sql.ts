@@ -69,6 +69,7 @@ export const command: Command = {
     const {
       argv,
       env,
+      pgOptions,
       executeOption,
       refusedOptions = [],
       user,
@@ -85,7 +86,7 @@ export const command: Command = {
     const statements = optionList(ctx.options, 'execute').flatMap((sql) => [executeOption, sql]);
     return runAttached(
       [...(user === undefined ? [] : ['/sbin/runuser', '-u', user, '--']), ...argv, ...statements, ...more],
-      { ...ctx.env, ...env },
+      { ...ctx.env, ...env, ...(pgOptions && { PGOPTIONS: `${pgOptions} ${ctx.env['PGOPTIONS'] ?? ''}` }) },
     );
   },
 };

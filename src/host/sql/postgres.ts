@@ -5,12 +5,13 @@ import type { Client, ClientConfig } from 'pg';
 import { DeadlineExceeded, withDeadline } from '../../lib/deadline.ts';
 import { messageOf } from '../../lib/message.ts';
 import { ProviderError } from '../../model/errors.ts';
-import { superuserSession } from '../../model/postgresql-session.ts';
+import { hasTransactionTimeout, superuserSession } from '../../model/postgresql-session.ts';
 import { Secret, type Text, withoutSecrets } from '../../model/secret.ts';
 import { reveal } from '../reveal.ts';
 import type { Row, Sql, SqlEndpoint } from './port.ts';
 
 type ServerError = { readonly code?: string; readonly severity?: string };
+type ParameterStatus = { readonly parameterName: string; readonly parameterValue: string };
 type Local = Extract<SqlEndpoint, { readonly socket: string }>;
 
 /** PostgreSQL names its socket by its port. */
@@ -74,8 +75,14 @@ export const withClient = async <T>(
   client.on('error', () => undefined);
   const destroy = (): void => void client.connection.stream.destroy();
   signal.addEventListener('abort', destroy, { once: true });
+  let major: number | undefined;
+  client.connection.on('parameterStatus', ({ parameterName, parameterValue }: ParameterStatus) => {
+    if (parameterName === 'server_version') major = Number.parseInt(parameterValue, 10);
+  });
   try {
     await client.connect();
+    if (config.options === superuserSession && hasTransactionTimeout(major))
+      await client.query('SET transaction_timeout = 0');
     const result = await work(client);
     await client.end();
     return result;

@@ -226,7 +226,7 @@ const ownStages = (own: Own): readonly DesiredStage[] => {
   const { input, facts, observed, disk, binaries } = own;
   const { service } = input;
   const first = [...groundWants(input, disk), witnessFile(input), ...portWants(input, observed)];
-  const lines = linesOf(input, facts.host, own.marker);
+  const lines = linesOf(input, facts.host, own.marker, binaries.major);
   const before = withoutTlsLines(input, parseWritten(disk.files.record.text)?.settings);
   const name = before === undefined ? service : `${service}/options`;
   const isNew = before === undefined || changedSettings(before, lines.settings).length > 0;
@@ -311,7 +311,13 @@ export const desired = (
     ...portWants(input, observed),
     ...groundWants(input, disk),
     ...extensionWants(input, observed),
-    ...checkWants(input, input.service, facts, binaries, linesOf(input, facts.host)),
+    ...checkWants(
+      input,
+      input.service,
+      facts,
+      binaries,
+      linesOf(input, facts.host, undefined, binaries.major),
+    ),
     folderWant(input),
     ...(member?.creating(create) ?? beforeCreating(input, facts, observed.backups, create)),
   );

@@ -11,7 +11,7 @@ import { replicator } from './cluster/places.ts';
 import { userRules } from './declared/rules.ts';
 import { type Input, type PostgresqlOptions, superuser } from './options.ts';
 import { placesOf } from './places.ts';
-import { type Creation, creationOn, tunedSettings } from './tuning.ts';
+import { type Creation, creationOn, reservedSettings, tunedSettings } from './tuning.ts';
 
 type Values = PostgresqlOptions['settings'];
 
@@ -60,11 +60,12 @@ export const line = (name: string, value: Values[string]): string =>
 /** A cluster spans subnets, and so do its clients and routers. */
 const privateNetworks = ['10.0.0.0/8', '172.16.0.0/12', '192.168.0.0/16', '100.64.0.0/10'];
 
-/** `creation`: absent for data that this host has yet to create. */
+/** `creation`: absent for data that this host has yet to create. `major`: the server's version, if it is known. */
 export const linesOf = (
   input: Input,
   host: HostFacts,
   creation: Creation = creationOn(input, host),
+  major = 0,
 ): Lines => {
   const {
     listen,
@@ -72,11 +73,8 @@ export const linesOf = (
     allow = replication ? privateNetworks : listen.length === 0 ? [] : ['samenet'],
   } = input.options;
   const kind = tlsSettingsOf(input.options.tls).mode === 'require' ? 'hostssl' : 'host';
-  const values = Object.entries({
-    ...presets(input, host),
-    ...tunedSettings(input, creation),
-    ...asked(input),
-  });
+  const chosen = { ...presets(input, host), ...tunedSettings(input, creation), ...asked(input) };
+  const values = Object.entries({ ...reservedSettings(input, creation, major, chosen), ...chosen });
   return {
     settings: Object.fromEntries(values.map(([name, value]) => [name, line(name, value)])),
     hba: [

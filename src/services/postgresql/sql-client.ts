@@ -1,5 +1,6 @@
 /** The session of `agent sql`: the superuser over the socket, in the application's database. */
 import type { Profile } from '../../engine/profile/profile.ts';
+import { withoutTimeouts } from '../../model/postgresql-session.ts';
 import { findBinaries } from './observe.ts';
 import { databaseOf, type PostgresqlOptions, superuser } from './options.ts';
 import { placesOf } from './places.ts';
@@ -18,6 +19,7 @@ export const sqlClient: NonNullable<Profile<PostgresqlOptions, unknown>['sqlClie
       argv: [`${binaries.bin}/psql`, `--host=${socket}`, `--port=${port}`, `--username=${superuser}`],
       // An inherited PGHOSTADDR would lead to another server.
       env: { PGDATABASE: databaseOf(input), PGHOSTADDR: '' },
+      pgOptions: withoutTimeouts(Number(major)),
       executeOption: '--command',
       ...as,
     }

@@ -26,6 +26,27 @@ export const creationOn = ({ options }: Input, host: HostFacts): Creation => ({
   }),
 });
 
+/** From this generation of data on, members keep connections for each other. */
+const reservingDefaults = 7;
+
+/** A worker that copies slots on each replica, and pg_rewind. */
+export const reservedConnections = 6;
+
+/** Applications lose these connections, so it takes a tenth of theirs at most. A server before 16 has no such setting. */
+export const reservedSettings = (
+  { options }: Input,
+  creation: Creation,
+  major: number,
+  others: Values,
+): Values => {
+  const isNew = creation.connections !== undefined && (creation.defaults ?? 0) >= reservingDefaults;
+  const free =
+    Number(others['max_connections'] ?? 100) - Number(others['superuser_reserved_connections'] ?? 3);
+  return options.replication && isNew && major >= 16 && free > 0
+    ? { reserved_connections: Math.min(reservedConnections, Math.floor(free / 10)) }
+    : {};
+};
+
 export const isTuned = ({ options }: Input, defaults = 0): boolean =>
   options.replication === true && (options.tuning ?? defaults >= tunedDefaults);
 

@@ -76,6 +76,15 @@ describe("a cluster's archive", { timeout: 200_000 }, () => {
     });
   });
 
+  it("gets a backup that takes longer than the applications' time-outs", async () => {
+    const { work, sql } = (await startArchivingServers()).a;
+    for (const name of ['idle_session_timeout', 'statement_timeout'])
+      await sql(`ALTER SYSTEM SET ${name} = 20`);
+    await sql('SELECT pg_reload_conf()');
+    await takeBackup(work, await openRepositoryCatalog(work), 'full', undefined);
+    expect((await readRepositoryCatalog(work)).backups).toHaveLength(1);
+  });
+
   it('has what a dead primary did not archive, far beyond wal_keep_size, and each moment around the failover', async () => {
     const { a, b, c } = await backedUp();
     a.useRepository('unreachable');

@@ -2,6 +2,7 @@
 
 import { sha256 } from '../../../lib/sha256.ts';
 import { denyMetadata } from '../../../model/instance-metadata.ts';
+import { superuserSessionOn } from '../../../model/postgresql-session.ts';
 import { backupServerOf } from '../../../model/repository.ts';
 import type { FileWant, UnitWant, Want } from '../../../model/want.ts';
 import type { TlsMaterial, TlsSource } from '../../../tls/sources.ts';
@@ -38,13 +39,14 @@ export const serverArgv = (backed: Backed): readonly string[] => {
   ];
 };
 
-const unitText = (backed: Backed): string => `[Unit]
+const unitText = (backed: Backed, major: number | undefined): string => `[Unit]
 Description=pgBackRest's server for ${backed.service}
 StartLimitIntervalSec=0
 
 [Service]
 Type=exec
 User=${backed.server.user}
+Environment="PGOPTIONS=${superuserSessionOn(major).replaceAll('\\', '\\\\')}"
 ExecStart=${serverArgv(backed).join(' ')}
 ExecReload=/bin/sh -c "kill -s HUP \${MAINPID}"
 Restart=always
@@ -72,13 +74,17 @@ const unitOf = (named: Named, files: readonly FileWant[], because: string): Unit
 });
 
 /** It runs on every member, so a change of roles has nothing to do with it. */
-export const serverWants = (backed: Backed, tls: TlsMaterial | undefined): readonly Want[] => {
+export const serverWants = (
+  backed: Backed,
+  tls: TlsMaterial | undefined,
+  major?: number,
+): readonly Want[] => {
   const [own] = tls?.certificates ?? [];
   if (tls === undefined || own === undefined) return [];
   const [{ unit, authority, certificate }, { user }] = [placesOf(backed), backed.server];
   const because = 'a replica makes the backups';
   const file = (path: string, text = ''): FileWant => ({ ...textFile(path, text, because), lasting: true });
-  const definition = file(unitPathOf(unit), unitText(backed));
+  const definition = file(unitPathOf(unit), unitText(backed, major));
   const keys = [
     { ...file(authority), content: tls.authorities.map(({ pem }) => pem) },
     { ...file(certificate), content: [own.key, own.chain], mode: 0o600, owner: user, group: user },

@@ -86,6 +86,8 @@ export const backupStages = (
   facts: Facts,
   seen: BackupsSeen = { timers: [] },
   hasData = false,
+  /** Of the server's programs. */
+  major?: number,
 ): readonly DesiredStage[] => {
   const { service, config } = input;
   const backed = backedOf(input);
@@ -109,7 +111,7 @@ export const backupStages = (
           timerWants(timerFilesOf(service, 'proof')),
         );
   const server = backed?.isMember
-    ? stage('pgbackrest', [`${service}/backups`], serverWants(backed, seen.tls))
+    ? stage('pgbackrest', [`${service}/backups`], serverWants(backed, seen.tls, major))
     : stage('pgbackrest', [], seen.hasServer ? serverRemoval(input) : []);
   if (backed === undefined) {
     const keys: Want = { kind: 'absent', path: configPathOf(service, config), because: 'it holds keys' };

@@ -47,6 +47,12 @@ const stillMs = 600_000;
 const lostSource =
   'connection to server|server closed the connection|could not (receive|send) data|SSL SYSCALL error|SSL connection has been closed|terminating connection';
 
+/** The errors of a source whose connections are all in use. */
+const fullSource = 'remaining connection slots|too many clients';
+
+/** How often a full source is tried for pg_rewind, once a second. A copy then follows, which needs only WAL senders. */
+const fullTries = 30;
+
 /** pg_rewind needs a checkpoint on the source's timeline. That takes as long as its buffers are large. */
 const untilCheckpointed = `SET statement_timeout = 0;
 SELECT 'CHECKPOINT' FROM pg_control_checkpoint() WHERE left(redo_wal_file, 8) <> left(pg_walfile_name(pg_current_wal_lsn()), 8) \\gexec`;
@@ -73,8 +79,18 @@ if [ -n "$saved" ] && [ ! -e "$saved" ] && [ -d data/pg_wal ] && [ ! -e ${rewind
   mv "$saved.part" "$saved"
   sync .
 fi
+checkpointed() { printf '%s\\n' ${shellWord(untilCheckpointed)} | try "$bin/psql" -Xwq --set=ON_ERROR_STOP=1 --dbname="$source"; }
+refusals=0
+while [ "$method" = rewind ] && [ ! -e ${rewindingName} ] && ! checkpointed; do
+  grep -Eq '${fullSource}' ${fillError} || withdraw
+  refusals=$((refusals + 1))
+  sleep 1
+  [ "$refusals" -ge ${fullTries} ] || continue
+  echo 'the primary has no connection left for pg_rewind, so this server gets a copy' >&2
+  touch ${rewindingName}
+  sync .
+done
 if [ "$method" = rewind ] && [ ! -e ${rewindingName} ]; then
-  printf '%s\\n' ${shellWord(untilCheckpointed)} | try "$bin/psql" -Xwq --set=ON_ERROR_STOP=1 --dbname="$source" || withdraw
   # pg_rewind brings the source's ALTER SYSTEM along.
   cp data/postgresql.auto.conf .hostkeel-auto.conf || : >.hostkeel-auto.conf
   touch ${rewindingName}

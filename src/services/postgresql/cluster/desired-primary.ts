@@ -1,6 +1,7 @@
 /** The wants of the primary: its promotion, its quorum, the replicas' login, and its stop for a switchover. Pure. */
 
 import { nameOfVoter } from '../../../cluster/members/digest.ts';
+import { applicationTimeouts } from '../../../model/postgresql-session.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { scramVerifiers, secretTag } from '../../../model/secret.ts';
 import { pauseInForce } from '../../../model/state.ts';
@@ -99,6 +100,13 @@ const rewindGrants = [
   `GRANT EXECUTE ON FUNCTION pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean), pg_read_binary_file(text), pg_read_binary_file(text, bigint, bigint, boolean) TO ${replicator}`,
 ];
 
+/** pg_rewind and the worker that copies slots use ordinary connections, and leave them idle for a while. */
+const sessionRights = [
+  `DO $$ BEGIN IF to_regrole('pg_use_reserved_connections') IS NOT NULL THEN GRANT pg_use_reserved_connections TO ${replicator}; END IF; END $$`,
+  ...applicationTimeouts.map((name) => `ALTER ROLE ${replicator} SET ${name} = 0`),
+  `DO $$ BEGIN IF current_setting('transaction_timeout', true) IS NOT NULL THEN ALTER ROLE ${replicator} SET transaction_timeout = 0; END IF; END $$`,
+];
+
 /** This commit waits for no replica, because none may be able to log in without it. */
 const replicatorWants = (context: Context): readonly Want[] => {
   const { input, facts, server, role } = context;
@@ -118,6 +126,7 @@ const replicatorWants = (context: Context): readonly Want[] => {
       "'",
     ],
     ...rewindGrants,
+    ...sessionRights,
     'COMMIT',
   ];
   return [

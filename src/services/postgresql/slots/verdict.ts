@@ -4,6 +4,7 @@ import { docPage } from '../../../model/remedies.ts';
 import { type CheckVerdict, defineCheck } from '../../common/check-verdict.ts';
 import { parseLsn, tipOf } from '../cluster/position.ts';
 import { isHolder, memberDiskOf, memberOf, reportBy } from '../cluster/reports.ts';
+import { reservedConnections } from '../tuning.ts';
 import { consumerSlots } from './names.ts';
 import { otherVoters, type Seen, slotsInTheWay, usableSlots } from './report.ts';
 import { awaitedVoters, streamsBySlot } from './settings.ts';
@@ -49,6 +50,11 @@ const unprotected = ({ input, facts, server }: Seen, { name, failover }: Slot): 
     (one) => !reportBy(input, facts, one).failoverSlots?.includes(name),
   );
   if (lacking.length === 0) return undefined;
+  if (failover && server.isFull && !server.reservesConnections)
+    return {
+      because: `the slot ${name} has no copy on ${lacking.join(', ')}, because clients use all connections, and the worker that copies it needs one`,
+      remedy: `shrink the clients' pools, and set reserved_connections: ${reservedConnections} in the option settings`,
+    };
   if (failover)
     return {
       because: `the slot ${name} has no copy on ${lacking.join(', ')} yet`,
