@@ -55,7 +55,10 @@ describe('the settings of a server', () => {
       const member = textOf(dialect, version, /\.cnf$/, {}).split('\n');
       const undecided = textOf(dialect, version, /\.cnf$/, {}, false).split('\n');
       expect(undecided.filter((line) => !member.includes(line))).toEqual(['skip_networking = ON']);
-      expect(member.filter((line) => !undecided.includes(line))).toEqual(['server_id = 1']);
+      const added = member.filter(
+        (line) => !undecided.includes(line) && !/^(extra|(create_)?admin)_/.test(line),
+      );
+      expect(added).toEqual(['server_id = 1']);
     }
   });
 

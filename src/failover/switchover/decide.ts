@@ -22,7 +22,7 @@ import {
   viewBeside,
   viewOfAgents,
 } from './snapshot.ts';
-import { decideTarget, withErrant } from './target.ts';
+import { decideTarget, noConnectionOn, withErrant } from './target.ts';
 
 const unknown = (because: string, remedy: string) => ({
   kind: 'unknown' as const,
@@ -176,7 +176,7 @@ const aboutPrimary = (snapshot: SwitchoverSnapshot): readonly Objection[] => {
   const status = statuses.get(writer.instance);
   const remedy = 'check that host: agent status';
   if (status === undefined) return [{ because: `the agent of the primary ${name} does not answer`, remedy }];
-  const { server, readOnly } = publishedOf(snapshot, writer.instance);
+  const { server, readOnly, full } = publishedOf(snapshot, writer.instance);
   if (server !== top.holder.server)
     return [{ because: `the server of ${name} is not the one that holds epoch ${top.epoch}`, remedy }];
   if (status.acknowledged !== top.epoch)
@@ -191,6 +191,7 @@ const aboutPrimary = (snapshot: SwitchoverSnapshot): readonly Objection[] => {
       },
     ];
   const seen = seenAt(snapshot, writer.address);
+  if (readOnly === undefined && full) return [noConnectionOn(name)];
   if (readOnly !== false) return [{ because: `the primary ${name} is read-only or unreachable`, remedy }];
   if (seen?.alive !== true)
     return [{ because: `Orchestrator does not see the primary ${name} alive and writable`, remedy }];

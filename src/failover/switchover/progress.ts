@@ -17,6 +17,7 @@ import {
 import { successorOf, unsettled } from '../role/evidence.ts';
 import { serverReport, serviceOf } from '../role/server-report.ts';
 import { publishedOf, statusesOf } from './snapshot.ts';
+import { noConnectionOn } from './target.ts';
 
 /** A reading shows the old primary writable again only if taken this long after the failure, ms. Earlier ones may predate it. */
 const settledMs = 5_000;
@@ -83,7 +84,9 @@ export const answerTo = (
   if (isLater && top.holder.instance !== from.instance) return { kind: 'done' };
   const snapshot = { statuses: statusesOf({ facts, own }), service: serviceOf(own) ?? '' };
   const old = publishedOf(snapshot, from.instance);
-  if (old.declined === id && old.readOnly === false && sinceMs < unclaimedMs)
+  const hasDeclined = old.declined === id && old.readOnly === false && sinceMs < unclaimedMs;
+  if (hasDeclined && old.full) return { kind: 'failed', ...noConnectionOn(from.instance) };
+  if (hasDeclined)
     return {
       kind: 'failed',
       because: `a lock or a running statement kept ${from.instance} from becoming read-only`,

@@ -122,14 +122,23 @@ const byHealth = ({ statuses, byAgents }: SwitchoverSnapshot, voter: Voter): str
     : unhealthyText(status);
 };
 
+const shutsAgentOut = 'clients use all its connections, and its agent has no admin port';
+
+export const noConnectionOn = (primary: string): Objection => ({
+  because: `the primary ${primary} cannot be made read-only: ${shutsAgentOut}`,
+  remedy:
+    "shrink the clients' pools, and try again; to list the clients, run there: ss -tnp state established",
+});
+
 const byServer = (snapshot: SwitchoverSnapshot, voter: Voter): string | undefined => {
   const { writer } = snapshot;
+  const { readOnly, replicatesFrom, lagSeconds, passive, full } = publishedOf(snapshot, voter.instance);
+  if (readOnly === undefined && full) return shutsAgentOut;
   const seen = seenAt(snapshot, voter.address);
   if (seen?.alive !== true || seen.downtimed)
     return snapshot.byAgents
       ? 'its server does not answer'
       : 'Orchestrator does not see it alive, or has it in downtime';
-  const { readOnly, replicatesFrom, lagSeconds, passive } = publishedOf(snapshot, voter.instance);
   if (passive !== undefined) return passive;
   if (readOnly !== true) return 'its server is writable or unreachable';
   if (replicatesFrom !== writer.address || seen.master?.host !== writer.address)

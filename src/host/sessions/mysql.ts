@@ -3,6 +3,7 @@
  * global read lock, which is granted only when no commit is under way, and lets none begin. The lock ends with its connection.
  */
 import { again, poll } from '../../lib/poll.ts';
+import { adminUser } from '../../model/admin-port.ts';
 import { ProviderError } from '../../model/errors.ts';
 import { processlistByAddress } from '../../model/processlist.ts';
 import { encodeText } from '../../model/secret.ts';
@@ -27,9 +28,9 @@ const timeouts = 'SET SESSION lock_wait_timeout = 4, wait_timeout = 4 /*M! , max
 
 const isHeldBack = "state REGEXP '^Waiting for (global read|commit|backup) lock'";
 
-/** The agent is root on the socket. A connection that has not logged in may be a replica's. */
+/** The agent is root on the socket, or its own account on the admin port. A connection that has not logged in may be a replica's. */
 const clientsBut = (spared: readonly string[]): string => {
-  const users = ['system user', 'event_scheduler', 'unauthenticated user', ...spared];
+  const users = ['system user', 'event_scheduler', 'unauthenticated user', adminUser, ...spared];
   return `CAST(user AS BINARY) NOT IN (${users.map((name) => `'${encodeText(name, 'sql')}'`).join(', ')})
     AND NOT (user = 'root' AND address = 'localhost') AND command NOT IN ('Daemon', 'Binlog Dump', 'Binlog Dump GTID')`;
 };
@@ -115,7 +116,7 @@ class Closing {
     if (Number(rowWaits?.['Value']) !== 0)
       await this.#kill(watcher, await this.#ids(watcher, `${this.#clients} AND ${isHeldBack}`));
     const flushing = await this.#ids(watcher, `id = ${holderId} AND state = 'Waiting for table flush'`);
-    const isReader = `((${this.#clients}) OR user = 'root') AND id <> CONNECTION_ID() AND (${readers})`;
+    const isReader = `((${this.#clients}) OR user IN ('root', '${adminUser}')) AND id <> CONNECTION_ID() AND (${readers})`;
     if (flushing.length > 0) await this.#kill(watcher, await this.#ids(watcher, isReader));
   }
 

@@ -1,16 +1,20 @@
 /** The `Sql` adapter. It loads mysql2 at the first statement, because commands like `agent version` do not need it. */
 
+import { readFile } from 'node:fs/promises';
 import { addAbortSignal } from 'node:stream';
 import type { Connection as CallbackConnection } from 'mysql2';
 import type { Connection, ConnectionOptions, TypeCastField } from 'mysql2/promise';
 import { DeadlineExceeded, withDeadline } from '../../lib/deadline.ts';
+import { adminClientAddress, adminLoginPath, adminUser, parseAdminLogin } from '../../model/admin-port.ts';
 import type { CallContext } from '../../model/call.ts';
-import { hasSecret, type Text } from '../../model/secret.ts';
+import { ProviderError } from '../../model/errors.ts';
+import { withoutTimeouts } from '../../model/mysql-session.ts';
+import { hasSecret, Secret, type Text } from '../../model/secret.ts';
 import type { Clock } from '../clock/port.ts';
 import { reveal } from '../reveal.ts';
 import { causeOf, connectError, statementError, timeoutError } from './errors.ts';
 import type { Row, Session, Sql, SqlEndpoint } from './port.ts';
-import { unverified, verified } from './tls.ts';
+import { fromAddress, unverified, verified } from './tls.ts';
 
 const integers = new Set(['TINY', 'SHORT', 'INT24', 'LONG', 'LONGLONG', 'YEAR']);
 const reals = new Set(['FLOAT', 'DOUBLE']);
@@ -51,18 +55,62 @@ const client = async () => {
 };
 
 /** Without `tls`, uses TLS if the server offers it. The server announces that before any password is sent. */
-const connect = async (endpoint: SqlEndpoint, ctx: CallContext): Promise<Connection> => {
+const logIn = async (
+  endpoint: SqlEndpoint,
+  ctx: CallContext,
+  more: ConnectionOptions = {},
+): Promise<Connection> => {
   const mysql2 = await client();
   try {
-    return await mysql2.createConnection(optionsFor(endpoint, true, ctx));
+    return await mysql2.createConnection({ ...optionsFor(endpoint, true, ctx), ...more });
   } catch (error) {
     const mustVerify = 'host' in endpoint && endpoint.tls !== undefined;
     if (mustVerify || causeOf(error).code !== 'HANDSHAKE_NO_SSL_SUPPORT') throw connectError(endpoint, error);
   }
-  return mysql2.createConnection(optionsFor(endpoint, false, ctx)).catch((error: unknown) => {
+  return mysql2.createConnection({ ...optionsFor(endpoint, false, ctx), ...more }).catch((error: unknown) => {
     throw connectError(endpoint, error);
   });
 };
+
+const hasFault = (error: unknown, fault: ProviderError['fault']): boolean =>
+  error instanceof ProviderError && error.fault === fault;
+
+const logInByAdminPort = async (socket: string, path: string, ctx: CallContext): Promise<Connection> => {
+  const login = parseAdminLogin(await readFile(path, 'utf8').catch(() => ''));
+  let refusal: unknown = new ProviderError('unreachable', `the server at ${socket} has no admin port`, '');
+  if (login?.socket !== socket) throw refusal;
+  const { host, port } = login;
+  for (const password of login.passwords) {
+    const credential = { username: adminUser, password: new Secret(path, '', password) };
+    try {
+      return await logIn({ host, port, credential }, ctx, fromAddress(adminClientAddress, host, port));
+    } catch (error) {
+      if (!hasFault(error, 'denied')) throw error;
+      refusal = error;
+    }
+  }
+  throw refusal;
+};
+
+/** Root takes the admin port when the server is full. If that fails too, the error is that it is full. */
+const connect = async (
+  endpoint: SqlEndpoint,
+  ctx: CallContext,
+  loginPath = adminLoginPath,
+): Promise<Connection> => {
+  if (!('socket' in endpoint) || endpoint.user !== undefined) return logIn(endpoint, ctx);
+  if (endpoint.byAdminPort) return logInByAdminPort(endpoint.socket, loginPath, ctx);
+  try {
+    return await logIn(endpoint, ctx);
+  } catch (error) {
+    if (!hasFault(error, 'throttled')) throw error;
+    return logInByAdminPort(endpoint.socket, loginPath, ctx).catch(() => Promise.reject(error));
+  }
+};
+
+/** What a session on this host's server begins with. */
+const preludeOf = (endpoint: SqlEndpoint): readonly Text[] =>
+  'socket' in endpoint ? [[`SET ${withoutTimeouts}`]] : [];
 
 const one = async (
   connection: Connection,
@@ -85,9 +133,10 @@ const talk = async (
   endpoint: SqlEndpoint,
   statements: readonly Text[],
   ctx: CallContext,
-  harmless?: readonly number[],
+  harmless: readonly number[] | undefined,
+  loginPath: string,
 ): Promise<readonly (readonly Row[])[]> => {
-  const connection = await connect(endpoint, ctx);
+  const connection = await connect(endpoint, ctx, loginPath);
   const destroy = (): void => connection.destroy();
   // An error between two statements must fail the next statement, not crash the process.
   connection.on('error', () => undefined);
@@ -95,6 +144,7 @@ const talk = async (
   ctx.signal.addEventListener('abort', destroy, { once: true });
   try {
     const answers: (readonly Row[])[] = [];
+    for (const statement of preludeOf(endpoint)) await one(connection, endpoint, statement);
     // A password is written with escapes, which an operator's sql_mode may switch off.
     if (statements.some(hasSecret)) await one(connection, endpoint, ["SET SESSION sql_mode = ''"]);
     for (const statement of statements) answers.push(await one(connection, endpoint, statement, harmless));
@@ -106,11 +156,13 @@ const talk = async (
 };
 
 /** One deadline for connecting and all statements together. */
-export const mysql2Sql = (clock: Clock): Sql => ({
+export const mysql2Sql = (clock: Clock, loginPath = adminLoginPath): Sql => ({
   async query(endpoint, statements, ctx, harmless) {
     const started = clock.now().mono;
     try {
-      return await withDeadline(ctx, (signal) => talk(endpoint, statements, { ...ctx, signal }, harmless));
+      return await withDeadline(ctx, (signal) =>
+        talk(endpoint, statements, { ...ctx, signal }, harmless, loginPath),
+      );
     } catch (error) {
       if (error instanceof DeadlineExceeded) throw timeoutError(endpoint, clock.now().mono - started);
       throw error;
@@ -152,7 +204,7 @@ export const withSession = async <T>(
     }
   }
   try {
-    await ask("SET SESSION sql_mode = ''");
+    await ask(...preludeOf(endpoint), "SET SESSION sql_mode = ''");
     const result = await use({ ask, stream });
     await connection.end().catch(() => undefined);
     return result;

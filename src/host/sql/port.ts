@@ -18,6 +18,8 @@ export type SqlEndpoint =
       readonly user?: string;
       /** PostgreSQL's default_transaction_read_only is left as clients have it, so that the session can read it. */
       readonly keepsReadOnly?: true;
+      /** For MariaDB and MySQL: by the admin port at once, and not only after the socket has refused. */
+      readonly byAdminPort?: boolean;
     })
   | {
       /** Absent: MySQL's. */

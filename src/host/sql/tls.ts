@@ -1,4 +1,4 @@
-/** The TLS options of mysql2. It keeps a TLS context and resumable sessions for each `ssl` object, so these are reused. */
+/** The options of mysql2 for TLS and its socket. It keeps a TLS context and resumable sessions for each `ssl` object, so these are reused. */
 import { connect } from 'node:net';
 import type { ConnectionOptions, SslOptions } from 'mysql2/promise';
 import { reveal } from '../reveal.ts';
@@ -32,4 +32,9 @@ export const verified = (host: string, port: number, tls: SqlTls): ConnectionOpt
   ssl: sslOf(tls),
   // mysql2 passes no IP address to Node's check of the name, which then takes the socket's `_host`, or else "localhost".
   stream: () => Object.assign(connect({ host, port, noDelay: true, keepAlive: true }), { _host: host }),
+});
+
+/** mysql2 has no option for the client's own address. */
+export const fromAddress = (localAddress: string, host: string, port: number): ConnectionOptions => ({
+  stream: () => connect({ host, port, localAddress, noDelay: true }),
 });

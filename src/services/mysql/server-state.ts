@@ -4,6 +4,7 @@ import type { ServicePorts } from '../../engine/profile/profile.ts';
 import type { Row } from '../../host/sql/port.ts';
 import type { CallContext } from '../../model/call.ts';
 import { ledgerSql } from '../../model/drill-ledger.ts';
+import { connectionsQuestions, readConnections } from '../../model/mysql-connections.ts';
 import type { Text } from '../../model/secret.ts';
 import { loginOf, loginSql } from './accounts/login-table.ts';
 import { ownUsers } from './accounts/wanted.ts';
@@ -48,7 +49,9 @@ export const readBasicState = async (
   ctx: CallContext,
 ): Promise<ServerState & { readonly tables: ReadonlySet<string> }> => {
   const questions = [dialect.replicationQuery, tablesQuery, ...dialect.questions];
-  const [channels = [], names = [], ...answers] = await sql.query({ socket }, questions, ctx);
+  const all = await sql.query({ socket }, [...questions, ...connectionsQuestions], ctx);
+  const [channels = [], names = [], ...answers] = all.slice(0, questions.length);
+  const connections = readConnections(all.slice(questions.length));
   const replication = dialect.readReplication(
     channels.filter((row) => !isLink(row)),
     answers,
@@ -58,6 +61,7 @@ export const readBasicState = async (
     ...dialect.readServer(answers),
     ...(replication === undefined ? {} : { replication }),
     ...(await readStandby(sql, dialect, socket, { tables, answers }, ctx)),
+    ...(connections && { connections }),
     accounts: [],
     tables,
   };

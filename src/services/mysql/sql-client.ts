@@ -1,5 +1,7 @@
-/** The session of `agent sql`: root over the socket, kept from making an errant transaction. */
+/** The session of `agent sql`: root over the socket, or the agent's account on a full server, kept from making an errant transaction. */
 import type { Profile } from '../../engine/profile/profile.ts';
+import { connectionsQuestions, loginOptionsBy, socketOptions } from '../../model/mysql-connections.ts';
+import { withoutTimeouts } from '../../model/mysql-session.ts';
 import type { SqlClient } from '../../model/sql-client.ts';
 import { reportsWritable } from './dialect/rows.ts';
 import { placeOf, readOnlyQuery } from './existing-server.ts';
@@ -14,19 +16,11 @@ import type { MysqlOptions } from './options.ts';
 const protection = (dialect: DialectName): string => {
   const isWritable = "CAST(@@global.read_only AS CHAR) IN ('0', 'OFF')";
   const readOnly = dialect === 'mariadb' ? 'tx_read_only' : 'transaction_read_only';
-  return `SET SESSION sql_log_bin = IF(${isWritable}, 1, 0), SESSION ${readOnly} = IF(${isWritable}, 0, 1)`;
+  return `SET SESSION sql_log_bin = IF(${isWritable}, 1, 0), SESSION ${readOnly} = IF(${isWritable}, 0, 1), ${withoutTimeouts}`;
 };
 
-export const clientOf = (dialect: DialectName, socket: string): SqlClient => ({
-  argv: [
-    dialect,
-    '--no-defaults',
-    '--host=localhost',
-    `--socket=${socket}`,
-    '--user=root',
-    '--default-character-set=utf8mb4',
-    `--init-command=${protection(dialect)}`,
-  ],
+export const clientOf = (dialect: DialectName, socket: string, login = socketOptions(socket)): SqlClient => ({
+  argv: [dialect, ...login, '--default-character-set=utf8mb4', `--init-command=${protection(dialect)}`],
   executeOption: '--execute',
   refusedOptions: ['--ini', '--loose'],
 });
@@ -44,5 +38,10 @@ export const sqlClient: NonNullable<Profile<MysqlOptions, unknown>['sqlClient']>
   const { socket } = (await placeOf(ports.files, dialect)) ?? options;
   // The client itself says why a server does not answer.
   const row = (await ports.sql.query({ socket }, [[readOnlyQuery]], ctx).catch(() => []))[0]?.[0];
-  return { ...clientOf(dialect.name, socket), ...(row && !reportsWritable(row, 'closed') && { notice }) };
+  const asking = ports.sql.query({ socket, byAdminPort: true }, connectionsQuestions, ctx);
+  const login = loginOptionsBy(socket, await asking.catch(() => []));
+  return {
+    ...clientOf(dialect.name, socket, login),
+    ...(row && !reportsWritable(row, 'closed') && { notice }),
+  };
 };

@@ -3,10 +3,12 @@
 import { quorumOf } from '../../cluster/members/digest.ts';
 import { electedLate } from '../../failover/drill/backstop.ts';
 import { outlookOf } from '../../failover/drill/decide.ts';
+import { adminPortReport } from '../../failover/role/admin-port-report.ts';
+import { serverReport, serviceOf } from '../../failover/role/server-report.ts';
 import type { Block } from '../../model/drill.ts';
-import { runCycle } from '../../model/remedies.ts';
+import { docPage, runCycle } from '../../model/remedies.ts';
 import { type Cause, type Finding, on } from './causes.ts';
-import { type Host, type OverviewInput, onHost } from './input.ts';
+import { type Host, hostsOf, type OverviewInput, onHost } from './input.ts';
 import { isStuck } from './problems.ts';
 import { goesOn } from './remedies.ts';
 import { failsCheck, type Server } from './servers.ts';
@@ -105,12 +107,37 @@ const foreseen = (input: OverviewInput, replicas: readonly Server[], voters: num
   return { survives: true, late: { reason: electedLate(backstop), isUnknown: !backstop.arbiter && !down } };
 };
 
+/** PostgreSQL's agent and replicas log in as WAL senders, which `max_connections` does not count. */
+const shutsAgentOut = ({ status }: Host): boolean => {
+  if (status?.serving?.full !== true) return false;
+  const service = serviceOf(status) ?? '';
+  const { dialect } = serverReport.anyAge(status, service);
+  return dialect !== 'postgresql' && !adminPortReport.anyAge(status, service).adminPort;
+};
+
+/** A failover needs the word of the replicas' servers, and the primary has to be fenced. The agent may still get in by chance. */
+const withoutAdminPort = (hosts: readonly Host[]): Survival | undefined => {
+  const full = hosts.filter(shutsAgentOut);
+  const [first] = full;
+  if (first === undefined) return undefined;
+  const names = full.map(({ name }) => name).join(', ');
+  return {
+    survives: false,
+    reason: {
+      because: `clients use all connections of ${names}, where the agent has no admin port`,
+      remedy: `${onHost('ss -tnp state established', first)} # lists the clients; shrink their pools, then see ${docPage('mysql/connections')}`,
+    },
+  };
+};
+
 /** `replicas`: those that vote. */
 export const survivalOf = (input: OverviewInput, replicas: readonly Server[], voters: number): Survival => {
   if (voters === 1 && replicas.length === 0) return { survives: false, intended: 'it is the only server' };
   if (!Object.values(input.profiles).includes('orchestrator') && input.failover.settings.byAgents !== true)
     return { survives: false, intended: 'no Orchestrator is configured' };
-  return foreseen(input, replicas, voters);
+  const primaries = hostsOf(input).filter(({ status }) => status?.serving?.primary === true);
+  const needed = [...replicas.map(({ host }) => host), ...primaries];
+  return withoutAdminPort(needed) ?? foreseen(input, replicas, voters);
 };
 
 /** `losses`: what a failover would give up. */

@@ -44,6 +44,8 @@ export const host = () => {
     .on('rpl_semi_sync%', [])
     .on('semi-sync ACK', [])
     .on('PASSWORD VALIDATION', [])
+    .on('CURRENT_USER()', [])
+    .on('Threads_connected', [])
     .on('@@version', [serverRow])
     .on('user_privileges', []);
   // The profile asks for no more than these.

@@ -4,6 +4,7 @@ import { bufferPoolBytes } from '../../../model/buffer-pool.ts';
 import type { FileWant } from '../../../model/want.ts';
 import { fingerprintOf } from '../../common/fingerprint.ts';
 import { rootFile } from '../../common/wants.ts';
+import { adminPortSettings } from '../admin-port/settings.ts';
 import { isAge } from '../backup/expiry.ts';
 import { schedulerSetting, schedulerVariable } from '../contents/scheduler.ts';
 import { type Marker, names } from '../datadir/marker.ts';
@@ -89,6 +90,10 @@ const lines = (settings: ReadonlyMap<string, string>): readonly string[] =>
 const tuned = (input: ConfigInput): ReadonlyMap<string, string> =>
   tunedSettings(input.dialect.name, input.options, input.marker, input);
 
+/** Not in the fingerprint, so that an upgrade of the agent causes no restart. The operator's own settings replace them. */
+const adminPort = ({ dialect, options, marker }: ConfigInput): Dialect['nextStart'] =>
+  marker?.decided ? adminPortSettings(dialect.name, options) : [];
+
 const configFile = (input: ConfigInput, settings: ReadonlyMap<string, string>): FileWant =>
   rootFile(
     input.dialect.configPath,
@@ -107,7 +112,7 @@ const unitFile = ({ dialect, options }: ConfigInput): FileWant =>
 
 /** The server's configuration files. A restart of its unit applies all of them. */
 export const settingsFiles = (input: ConfigInput): readonly FileWant[] => [
-  configFile(input, new Map([...tuned(input), ...settingsOf(input)])),
+  configFile(input, new Map([...tuned(input), ...adminPort(input), ...settingsOf(input)])),
   unitFile(input),
 ];
 

@@ -51,11 +51,11 @@ const isInterrupted = (
 
 /** `isDrained`: the agent has stopped the receiver for a failover. */
 export const evaluateServing = (server: ServerState, role: RecordedRole, isDrained = false): Serving => {
-  const now = servingNow(server, role);
+  const now = { ...servingNow(server, role), ...(server.connections?.isFull && { full: true as const }) };
   return !now.replica && isInterrupted(server, role, isDrained) ? { ...now, interrupted: true } : now;
 };
 
-/** The answer when max_connections is reached. Such a primary still commits for its clients; the guard covers its lease. */
+/** The answer when a full server has refused the agent too. Such a primary still commits for its clients; the guard covers its lease. */
 export const servingWhenFull = (role: RecordedRole, opening: ActivationNote | undefined): Serving => ({
   primary: role.kind === 'writer' && opening?.epoch === role.epoch && opening.phase === 'open',
   replica: false,

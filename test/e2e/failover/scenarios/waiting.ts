@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { isAcknowledged } from '../../../../lab/client/row.ts';
-import { sql, until, untilAnswered } from '../../../../lab/cluster/look.ts';
+import { agent, sql, until, untilAnswered } from '../../../../lab/cluster/look.ts';
 import { signalServer } from '../../../../lab/cluster/server.ts';
 import { shellGet } from '../../../../lab/cluster/shell-http.ts';
 import { orderOfLeader } from '../../../../lab/cluster/standing.ts';
@@ -60,6 +60,13 @@ it('commits go on when they have used up the connections that the replicas need,
   const lockedOut = Date.now();
   await load.untilAcknowledged(lockedOut + 10_000, cluster.hosts, 120_000);
   await orderOfLeader(cluster.hosts, 'enable-global-recoveries');
-  expect(await sql(before, 'SELECT @@max_connections > 10')).toBe('1');
+  // The replicas got in without a restart, so the limit is still the low one.
+  const restored = await agent(
+    before,
+    'sql',
+    '-e',
+    'SELECT @@max_connections; SET GLOBAL max_connections = DEFAULT',
+  );
+  expect(restored).toMatchObject({ code: 0, stdout: expect.stringMatching(/^[1-9]\d$/m) });
   await losses.end('connections used up', loss);
 }, 300_000);

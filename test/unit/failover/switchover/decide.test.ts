@@ -45,6 +45,14 @@ describe('a switchover', () => {
     expect(decide({ seen: elsewhere })).toMatchObject({ kind: 'plan', sentences: { length: 5 } });
   });
 
+  it('names the clients that shut an agent out of its server', () => {
+    const shutOut = { server: { readOnly: null, full: true } };
+    expect(reasons({ told: { 'i-1': shutOut } })).toContain(
+      'the primary i-1 (10.0.0.1) cannot be made read-only: clients use all its connections',
+    );
+    expect(reasons({ target: 'i-2', told: { 'i-2': shutOut } })).toContain('clients use all its connections');
+  });
+
   it('refuses a non-voter or the primary as its target', () => {
     expect(reasons({ target: 'i-9' })).toBe('"i-9" is not a voter');
     expect(reasons({ target: 'i-1' })).toBe('i-1 (10.0.0.1) is already the primary');

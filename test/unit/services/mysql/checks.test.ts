@@ -47,6 +47,8 @@ const host = (self: string, row: Row = {}, replication: readonly Row[] = []) => 
     .on('rpl_semi_sync%', [])
     .on('semi-sync ACK', [])
     .on('PASSWORD VALIDATION', [])
+    .on('CURRENT_USER()', [])
+    .on('Threads_connected', [])
     .on('@@version', [answer])
     .on('user_privileges', [])
     .on('system_variables', [])

@@ -27,7 +27,7 @@ describe('a host with a server', () => {
     await look({ socket: '/run/db/s.sock' });
     await look({ socket: '/run/db/s.sock' });
     expect(sql.calls.map(({ endpoint, statements }) => [endpoint, statements.length])).toEqual([
-      [{ socket: '/run/db/s.sock' }, 4],
+      [{ socket: '/run/db/s.sock' }, 6],
       [{ socket: '/run/db/s.sock' }, 4],
       // For its settings: not again within a minute.
       [{ socket: '/run/db/s.sock' }, 1],
@@ -37,7 +37,7 @@ describe('a host with a server', () => {
       [{ socket: '/run/db/s.sock' }, 1],
       // For its events and roles.
       [{ socket: '/run/db/s.sock' }, 7],
-      [{ socket: '/run/db/s.sock' }, 4],
+      [{ socket: '/run/db/s.sock' }, 6],
       [{ socket: '/run/db/s.sock' }, 4],
       [{ socket: '/run/db/s.sock' }, 1],
       [{ socket: '/run/db/s.sock' }, 7],

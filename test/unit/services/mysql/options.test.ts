@@ -17,6 +17,7 @@ describe('the options of a server', () => {
       socket: '/run/mysqld/mysqld.sock',
       datadir: '/var/lib/mysql',
       port: 3306,
+      admin_port: 63_132,
       bind: '0.0.0.0',
       allow_read_only_writers: false,
       fencing: 'strict',

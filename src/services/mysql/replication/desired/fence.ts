@@ -1,5 +1,6 @@
 /** The wants that fence this host's server in a pass (the fencing rule in docs/internals/protocol.md). Pure. */
 
+import { adminUser } from '../../../../model/admin-port.ts';
 import type { Fenceable } from '../../../../model/lease.ts';
 import { defaultTerms } from '../../../../model/lease.ts';
 import type { ClientSessions } from '../../../../model/switchover.ts';
@@ -43,7 +44,8 @@ export const fenceWant = (context: RoleContext, because: string): Want =>
  * commit waits, kills the server instead. The agent's accounts stay connected: Orchestrator may be in the middle of a takeover.
  */
 export const disconnectWant = (context: RoleContext, because: string, keepsWaiting = false): Want => {
-  const own = ownUsers(context.present.server);
+  // A session on the admin port can write, as root's can.
+  const own = ownUsers(context.present.server).filter((user) => user !== adminUser);
   const closing = disconnecting(context.dialect.name, own, keepsWaiting);
   return closeWant(context, 'disconnect', { closing, withinMs: disconnectMs, because });
 };

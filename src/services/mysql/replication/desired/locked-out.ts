@@ -18,6 +18,8 @@ import { markerOf } from './role-input.ts';
 
 /** How long replicas are locked out before the restart, ms. They try each second, and a client may leave meanwhile. */
 const patienceMs = 10_000;
+/** The same where the agent gets in by the admin port, and keeps a connection free for them. Refused clients compete for it. */
+const withRoomMs = 30_000;
 
 const isLosslessPrimary = (facts: Facts, observed: Observed): boolean => {
   const record = lastKnown(facts.roles)?.value;
@@ -65,7 +67,8 @@ export const lockedOutWants = (
   const because = `${why}, so no replica can connect and acknowledge the commits that wait`;
   const begun = noting({ start: unit.value.invocation, since: facts.at.mono }, because);
   if (start !== unit.value.invocation || since === undefined) return [begun];
-  if (facts.at.mono - since < patienceMs && !hangs) return [];
+  const hasRoom = server.kind === 'known' && server.value.connections?.adminPort !== undefined;
+  if (facts.at.mono - since < (hasRoom ? withRoomMs : patienceMs) && !hangs) return [];
   // The unit's ExecStop= fences the server first.
   const restart = ['systemctl', 'restart', '--no-block', dialects[observed.dialect].unit];
   return [begun, command(stage, 'restart', restart, because)];
