@@ -5,7 +5,7 @@ import type { Client, ClientConfig } from 'pg';
 import { DeadlineExceeded, withDeadline } from '../../lib/deadline.ts';
 import { messageOf } from '../../lib/message.ts';
 import { ProviderError } from '../../model/errors.ts';
-import { hasTransactionTimeout, superuserSession } from '../../model/postgresql-session.ts';
+import { hasTransactionTimeout, superuserSession, withoutTimeouts } from '../../model/postgresql-session.ts';
 import { Secret, type Text, withoutSecrets } from '../../model/secret.ts';
 import { reveal } from '../reveal.ts';
 import type { Row, Sql, SqlEndpoint } from './port.ts';
@@ -81,7 +81,7 @@ export const withClient = async <T>(
   });
   try {
     await client.connect();
-    if (config.options === superuserSession && hasTransactionTimeout(major))
+    if (config.options?.endsWith(withoutTimeouts()) && hasTransactionTimeout(major))
       await client.query('SET transaction_timeout = 0');
     const result = await work(client);
     await client.end();

@@ -12,6 +12,7 @@ import { activationIn } from '../common/replication/notes.ts';
 import { recordedRole } from '../common/replication/recorded-role.ts';
 import { untunedWarning } from '../common/tuning.ts';
 import { memberSql } from './accounts/client.ts';
+import { fullVerdict } from './admin-port/verdicts.ts';
 import { checkBackups } from './backup/check.ts';
 import { describeHold, holdOf } from './backup/log-hold.ts';
 import { bypassRules } from './contents/bypass.ts';
@@ -56,7 +57,7 @@ const tryLogin = async (
   base: BaseFacts,
   ports: ServicePorts,
   ctx: CallContext,
-): Promise<Login> => {
+): Promise<Login & { readonly isFull?: true }> => {
   const host = lastKnown(base.identity)?.value.address;
   const credential = lastKnown(base.secrets)?.value.credentials['monitor'];
   if (host === undefined) return { kind: 'untried', because: 'the address of this host is not known' };
@@ -66,6 +67,7 @@ const tryLogin = async (
     await memberSql(ports).query({ host, port: input.options.port, credential }, [['SELECT 1']], ctx);
     return { kind: 'in' };
   } catch (error) {
+    if (isThrottled(error)) return { kind: 'refused', because: messageOf(error), isFull: true };
     const answered = error instanceof ProviderError && ['denied', 'invalid'].includes(error.fault);
     return { kind: answered ? 'refused' : 'silent', because: messageOf(error) };
   }
@@ -124,7 +126,9 @@ export const check = (
     return [
       await withErrorLog(processVerdict(observed.unit, dialect.unit), ports.files, dialect, input.options),
       listenVerdict(login, role, input.options.port),
-      loginVerdict(isDelayed && login.kind === 'refused' ? lateLogin(login) : login),
+      login.isFull || (server.kind === 'known' && server.value.connections?.isFull)
+        ? fullVerdict(input.options.port)
+        : loginVerdict(isDelayed && login.kind === 'refused' ? lateLogin(login) : login),
       replicationVerdict(server, role),
       lagVerdict(timely, role, input.service),
       gapVerdict(timely, role, primaryExecuted, dialect),

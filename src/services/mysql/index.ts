@@ -22,6 +22,7 @@ import { publishRewind } from '../common/replication/rewind.ts';
 import { dnsNameOf } from '../common/replication/route53.ts';
 import { tlsSecretKeys } from '../common/tls-option.ts';
 import { publishLogins } from './accounts/published.ts';
+import { withAdminPort } from './admin-port/index.ts';
 import { backupStages } from './backup/desired/backup-timer.ts';
 import { firstBackupStages, firstBackupUnit } from './backup/desired/first-backup.ts';
 import { leftCopyStages } from './backup/desired/left-copy.ts';
@@ -240,4 +241,4 @@ const serverProfile: Profile<MysqlOptions, Observed> = {
   },
 };
 
-export const mysqlProfile = withDeclared(withPremises(withComparison(serverProfile), mysqlPremises));
+export const mysqlProfile = withDeclared(withPremises(withComparison(withAdminPort(serverProfile)), mysqlPremises));

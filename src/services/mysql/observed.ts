@@ -4,6 +4,7 @@ import type { LogTail } from '../../binlog/tail.ts';
 import type { Standstill } from '../../failover/backlog/standstill.ts';
 import type { SecurityModule } from '../../model/confinement.ts';
 import type { CopyProgress } from '../../model/copy.ts';
+import type { Connections } from '../../model/mysql-connections.ts';
 import type { Reading } from '../../model/reading.ts';
 import type { Origin } from '../../model/roles.ts';
 import type { Inquiry } from '../../model/switchover.ts';
@@ -149,6 +150,7 @@ export interface LoginRow {
 }
 
 export interface ServerState {
+  readonly connections?: Connections;
   /** It has the ledger of a live drill that has ended, or was killed. */
   readonly staleLedger?: true;
   readonly version: string;

@@ -59,6 +59,11 @@ export const optionsSchema = z.strictObject({
     .default('/var/lib/mysql')
     .describe('the data directory; may be a mount point, and is initialised only if empty'),
   port: port(3306).describe('the port for clients and replicas'),
+  admin_port: z
+    .union([z.int().min(1).max(65_535), z.literal(false)])
+    // Above the ports of outgoing connections, and among those that SELinux gives to the server.
+    .default(63_132)
+    .describe('the port by which the agent gets into a full server, from its next start on; false: none'),
   bind: z
     .string()
     .regex(/^[\w.:*-]+$/, 'an address')

@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Duplex, Readable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { loginOptions } from '../../../host/sql/login-options.ts';
 import type { Sql } from '../../../host/sql/port.ts';
 import { messageOf } from '../../../lib/message.ts';
 import { UntrustedLink } from '../../../model/errors.ts';
@@ -78,6 +79,7 @@ const copy = async (input: GiveInput, scratch: string): Promise<void> => {
   const { to, socket, signal, programs } = input;
   const backup = backUpMariadb({
     socket,
+    login: await loginOptions(input.sql, socket, { signal, deadlineMs: questionMs }),
     scratch: join(scratch, 'tool'),
     signal,
     ...(programs === undefined ? {} : { programs }),

@@ -43,7 +43,13 @@ export const withBackups = (server: Postgresql): Postgresql => ({
   desired: (input, facts, observed) =>
     (input.options.replication ? rewindStages(input, facts, observed) : undefined) ?? [
       ...server.desired(input, facts, observed),
-      ...backupStages(input, facts, observed.backups, lastKnown(observed.disk)?.value.witness !== undefined),
+      ...backupStages(
+        input,
+        facts,
+        observed.backups,
+        lastKnown(observed.disk)?.value.witness !== undefined,
+        observed.binaries?.major,
+      ),
     ],
   publish: (input, observed, facts) => {
     const own = server.publish(input, observed, facts);

@@ -60,6 +60,8 @@ export interface BasicState {
   readonly holdsBack?: true;
   /** Only reserved connections are free. */
   readonly isFull: boolean;
+  /** It keeps ordinary connections for the other members. */
+  readonly reservesConnections?: boolean;
   /** Applications are shut out: it is a logical standby, or was a source until a cutover. */
   readonly isClosed?: true;
   /** It has no role but PostgreSQL's and the agent's. */

@@ -22,7 +22,8 @@ const list = (names: readonly string[]): string => names.map((name) => `'${name}
 const startupQuery = `SELECT (SELECT wait_event FROM pg_stat_get_activity(NULL) WHERE backend_type = 'startup') AS waits,
   (SELECT status FROM pg_stat_wal_receiver) AS receiver, current_setting('primary_conninfo') AS conninfo,
   (SELECT count(*) FROM pg_stat_get_activity(NULL) WHERE backend_type = 'client backend') >= current_setting('max_connections')::int
-    - current_setting('superuser_reserved_connections')::int - coalesce(current_setting('reserved_connections', true)::int, 0) AS full`;
+    - current_setting('superuser_reserved_connections')::int - coalesce(current_setting('reserved_connections', true)::int, 0) AS full,
+  current_setting('reserved_connections', true)::int > 0 AS reserves`;
 
 const progressQuery = `SELECT pg_is_in_recovery() AS standby, pg_last_wal_receive_lsn() AS received, pg_last_wal_replay_lsn() AS replayed,
   CASE WHEN current_setting('recovery_min_apply_delay') <> '0' AND pg_is_in_recovery() THEN pg_is_wal_replay_paused() END AS paused,
@@ -123,6 +124,7 @@ const basicOf = (row: Row): BasicState => {
     ...(holdsBack && { holdsBack }),
     ...(readOnly && row['leads'] ? { leads: String(row['leads']) } : {}),
     isFull: row['full'] === 't',
+    ...(row['reserves'] === 't' && { reservesConnections: true }),
     // A delayed replay pauses only when its next commit is due.
     isReplayPaused: row['waits'] === 'RecoveryPause' || (holdsBack && row['paused'] === 't'),
     ...(row['closed'] === 't' && { isClosed: true }),

@@ -43,6 +43,7 @@ const seenBy = ({
   report = { streams: true, receivesBySlot: true, failoverSlots: ['cdc'] } as JsonObject,
   canSync = true,
   freeBytes = 2 ** 40,
+  isFull = false,
 }) => {
   const record = by.record({
     voters: [by.votersEntry(voters)],
@@ -54,6 +55,7 @@ const seenBy = ({
   const server = {
     ...{
       readOnly: self !== 'i-1',
+      isFull,
       streams: true,
       source: by.addressOf('i-1'),
       executed: '1:0/9000000',
@@ -156,6 +158,12 @@ it.each([
   ['has no limit but the disk', { freeBytes: 2 ** 20 }, 'degraded', /disk is full/],
   ['is lost', { all: [{ ...cdc, isLost: true }] }, 'degraded', /start again/],
   ['has no copy', { report: {} }, 'pass', /i-2, i-3/],
+  [
+    'has no copy while the primary is full',
+    { report: {}, isFull: true },
+    'pass',
+    /clients use all connections/,
+  ],
   ['is a copy', { self: 'i-2', all: [{ ...cdc, synced: true }] }, 'pass', /^cdc$/],
   ['has stayed behind', { self: 'i-2' }, 'degraded', /VACUUM/],
 ])('the check of a slot that %s', (_, given, outcome, found) =>

@@ -9,6 +9,8 @@ import { type MariadbPrograms, mariadbPrograms } from './programs.ts';
 export interface BackUpOptions {
   /** The server's local socket, on which root can log in. Must be absolute, because the tool changes its directory. */
   readonly socket: string;
+  /** From `loginOptions`. Absent: by the socket. */
+  readonly login?: readonly string[];
   /** An empty or missing directory for the tool's temporary files. */
   readonly scratch: string;
   readonly signal: AbortSignal;
@@ -35,13 +37,12 @@ const positionIn = (log: string): string => {
   return position;
 };
 
-const argvOf = ({ socket, scratch, programs = mariadbPrograms }: BackUpOptions): readonly string[] => [
+const argvOf = ({ socket, login, scratch, programs = mariadbPrograms }: BackUpOptions): readonly string[] => [
   programs.backup,
-  '--no-defaults',
+  ...(login ?? ['--no-defaults', `--socket=${socket}`]),
   '--backup',
   '--stream=mbstream',
   `--target-dir=${scratch}`,
-  `--socket=${socket}`,
 ];
 
 /** Must run as a user who can read the data directory. Blocks only DDL and, briefly at the end, commits. */

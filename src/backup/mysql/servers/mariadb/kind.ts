@@ -1,5 +1,6 @@
 /** Backups of MariaDB: mariadb-backup reads the running server's files, and prepares them after a restore. */
 
+import { loginOptions } from '../../../../host/sql/login-options.ts';
 import { isBefore } from '../../../../lib/version.ts';
 import { OperatorError } from '../../../../model/errors.ts';
 import { meansWritable } from '../../../../model/read-only.ts';
@@ -75,7 +76,8 @@ export const mariadbKind: ServerKind = {
   },
   open: async ({ server: { socket, datadir }, ...input }) => {
     await checkDataLinks(datadir);
-    return { ...packMariadb({ socket, ...input }), spool: input.copy.top };
+    const login = await loginOptions(input.sql, socket, { signal: input.signal, deadlineMs: 10_000 });
+    return { ...packMariadb({ socket, login, ...input }), spool: input.copy.top };
   },
   version,
   accept,
