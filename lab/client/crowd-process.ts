@@ -6,13 +6,15 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type Connection, drivers } from '../database/index.ts';
 import type { CrowdPlan } from './crowd.ts';
 
-const { driver, hosts, first, ...login }: CrowdPlan = JSON.parse(process.argv[2] ?? '');
+const { driver, hosts, first, isForReads, ...login }: CrowdPlan = JSON.parse(process.argv[2] ?? '');
 const betweenMs = 50;
 const silentMs = 10_000;
 let next = first;
 
-const grab = async (host: string, held: Set<Connection>): Promise<never> => {
-  for (;;) {
+const primaries = new Set<string>();
+
+const grab = async (host: string, held: Set<Connection>): Promise<void> => {
+  while (!primaries.has(host)) {
     try {
       const connection = await drivers[driver].connect({ to: { host }, ...login, timeoutMs: 5_000 });
       connection.onLost(() => held.delete(connection));
@@ -21,6 +23,18 @@ const grab = async (host: string, held: Set<Connection>): Promise<never> => {
       if (/too many c|remaining connection slots/i.test(String(error))) console.log(`full ${host}`);
       await sleep(betweenMs);
     }
+  }
+  for (const connection of held) connection.destroy();
+};
+
+const watchRole = async (host: string, held: Set<Connection>): Promise<void> => {
+  while (!primaries.has(host)) {
+    await sleep(betweenMs);
+    const [connection] = held;
+    const rows = await connection
+      ?.query(`SELECT 1 FROM (SELECT 1) AS one WHERE ${drivers[driver].isWritable}`)
+      .catch(() => void held.delete(connection));
+    if (rows?.length) primaries.add(host);
   }
 };
 
@@ -48,6 +62,6 @@ process.stdin.on('end', () => process.exit(0)).resume();
 await Promise.all(
   hosts.flatMap((host) => {
     const held = new Set<Connection>();
-    return [grab(host, held), insert(host, held)];
+    return [grab(host, held), (isForReads ? watchRole : insert)(host, held)];
   }),
 );

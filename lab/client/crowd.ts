@@ -15,6 +15,8 @@ export interface CrowdPlan {
   readonly password: string;
   /** The number of its first row. */
   readonly first: number;
+  /** It lets go of a server that has become the primary. */
+  readonly isForReads: boolean;
 }
 
 export interface Crowd {
@@ -26,14 +28,19 @@ export interface Crowd {
   stop(): Promise<readonly string[]>;
 }
 
-export const startCrowd = async ({ bed, hosts }: Pick<Cluster, 'bed' | 'hosts'>): Promise<Crowd> => {
+/** `readsFrom`: it fills only these, each for as long as that is a replica. */
+export const startCrowd = async (
+  { bed, hosts }: Pick<Cluster, 'bed' | 'hosts'>,
+  { readsFrom }: { readonly readsFrom?: readonly Host[] } = {},
+): Promise<Crowd> => {
   const [anyHost] = hosts;
   if (anyHost === undefined) throw new Error('there is no host');
   const driver = driverOf(anyHost);
   await welcome(hosts, driver, 'plain');
   const plan: CrowdPlan = {
     driver: driver.name,
-    hosts: hosts.map(({ address }) => address),
+    hosts: (readsFrom ?? hosts).map(({ address }) => address),
+    isForReads: readsFrom !== undefined,
     user: accounts.plain.user,
     password,
     first: takeNumbers(),

@@ -1,5 +1,7 @@
 /** The faults that `npm run soak -- faults` draws from. Each begins on one host, and returns what ends it. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { BreachName } from '../../src/model/premise.ts';
 import type { Host } from '../bed/index.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { dataDisksOf } from '../cluster/data-disks.ts';
@@ -20,6 +22,10 @@ export interface Fault {
   readonly showsWaitingCommits?: true;
   /** As a standing trouble, it leaves every server and agent at work. */
   readonly sparesServers?: true;
+  /** As a standing trouble, it is what an application does, so status has to foretell a failover. */
+  readonly isApplication?: true;
+  /** As a standing trouble, it breaks this premise. */
+  readonly breaks?: BreachName;
   /** The cluster was laid with `attachDataDisks`. */
   readonly needsDisk?: true;
   readonly begin: (cluster: Cluster, host: Host) => Promise<End>;

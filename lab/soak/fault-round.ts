@@ -1,18 +1,22 @@
 /** One round of `npm run soak -- faults`: draws its faults, throws them at a cluster under load, and lets the clients judge. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Overview } from '../../src/model/overview.ts';
 import type { Chance } from '../../test/support/failover/model/chance.ts';
 import type { Host } from '../bed/index.ts';
+import { missingIn } from '../client/books.ts';
 import { faultsOf, type Load, type Seen, startLoad } from '../client/load.ts';
 import type { Row } from '../client/row.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { agent, sentenceOf, until, untilAnswered, untilConverged, writableHostsOf } from '../cluster/look.ts';
 import { topEpoch } from '../cluster/record.ts';
 import { streamsFrom, untilTopologyIs } from '../cluster/standing.ts';
+import { failoversOutputOf } from '../cluster/timeline.ts';
 import { driverOf } from '../database/index.ts';
 import { type Consumer, untilSlotOn } from './consumer.ts';
 import { mustCommit } from './expectation.ts';
 import type { Fault } from './fault-kinds.ts';
+import { forecastFault, verdictFault } from './promises.ts';
 
 /** A fault that has lasted this long without a commit ends: the cluster may be unable to do without that host, ms. */
 const longestMs = 15_000;
@@ -57,16 +61,26 @@ const draw = (chance: Chance, kinds: Kinds, hosts: readonly Host[], primary: Hos
 /** How long a standing trouble lasts before the fault, ms. */
 const standingMs = 20_000;
 
-/** Prints and returns whether status says that the loss of the primary would be survived; undefined if it does not know. */
-const forecastOf = async (primary: Host): Promise<boolean | undefined> => {
+/** Prints and returns whether status says that a failover would follow the loss of the primary; undefined if it does not know. */
+const forecastOf = async (primary: Host, trouble: Fault | undefined): Promise<boolean | undefined> => {
   const { stdout } = await agent(primary, 'status', '--format', 'json');
-  const { survives, sentence }: Overview = JSON.parse(stdout).cluster;
-  const foretold = survives
-    ? 'survival'
-    : `${survives === undefined ? 'nothing' : 'an outage'} (${sentence})`;
-  process.stdout.write(`foretold ${foretold}, `);
-  return survives;
+  const overview: Overview = JSON.parse(stdout).cluster;
+  const wrong = forecastFault(overview, trouble);
+  if (wrong !== undefined) throw new Error(wrong);
+  const { survives, failsOver, sentence } = overview;
+  if (failsOver) process.stdout.write('foretold a loss of commits, ');
+  else if (survives) process.stdout.write('foretold survival, ');
+  else process.stdout.write(`foretold ${survives === undefined ? 'nothing' : 'an outage'} (${sentence}), `);
+  return failsOver ?? survives;
 };
+
+/** The verdict on the first change of primary after that epoch. */
+const verdictAfter = async (host: Host, epoch: number) =>
+  (await failoversOutputOf(host)).failovers.find((one) => one.verdict && (one.epoch ?? 0) > epoch)?.verdict;
+
+/** A restore may or may not have the rows that a broken premise has cost. */
+const rowsForRestores = ({ rows, books }: Seen): readonly Row[] =>
+  rows.map((row) => (books.missing.ofOld.includes(row.n) ? { ...row, outcome: 'in doubt' } : row));
 
 const statusesOf = async ({ hosts }: Cluster): Promise<string> => {
   const statuses = hosts
@@ -171,7 +185,7 @@ export const playRound = async (
   const strikes = draw(
     chance,
     kinds,
-    hosts.filter((host) => host !== troubled),
+    hosts.filter((host) => host !== troubled || trouble?.isApplication),
     load.writer,
   ).slice(0, trouble ? 1 : 2);
   const what = strikes
@@ -184,7 +198,8 @@ export const playRound = async (
   process.stdout.write(`${number}. ${new Date().toISOString().slice(11, 19)} ${during}${what}: `);
   const endTrouble = troubled && (await trouble.begin(cluster, troubled));
   if (trouble !== undefined) await sleep(standingMs);
-  const forecast = await forecastOf(load.writer);
+  const forecast = await forecastOf(load.writer, trouble);
+  const before = await topEpoch(aws);
   const expected = mustCommit({
     forecast,
     hosts: hosts.length,
@@ -202,9 +217,10 @@ export const playRound = async (
   // A server that found its disk full tries again after a minute, and a rebuilt one may replay all the logs.
   // The clients stop first: on a busy machine they write faster than a replica applies its backlog.
   const seen = await load.stop(hosts, repairMs);
+  const guarantee = trouble?.breaks === 'outside-acknowledger' ? 'async' : 'lossless';
   const mayVanish =
     driverOf(load.writer).name === 'postgresql' && strikes.some(({ fault }) => fault.showsWaitingCommits);
-  const broken = faultsOf(mayVanish ? withoutVanished(seen) : seen);
+  const broken = faultsOf(mayVanish ? withoutVanished(seen) : seen, guarantee);
   if (broken.length > 0) throw new Error(broken.join('; '));
   if (consumer) {
     await consumer.judge(seen.writer, seen.rows);
@@ -213,6 +229,13 @@ export const playRound = async (
   await untilConverged(hosts, repairMs);
   await untilAnswered(seen.writer, ['status'], 0, 'would be survived.', repairMs);
   if (!byAgents) await untilTopologyIs(cluster, seen.writer);
+  const verdict = await verdictAfter(seen.writer, before.epoch);
+  const wrong = verdictFault(verdict, trouble);
+  if (wrong !== undefined) throw new Error(wrong);
+  const missing = missingIn(seen.books);
+  if (missing > 0 && verdict?.kind !== 'may-be-lost')
+    throw new Error(`${missing} rows are missing under the verdict ${verdict?.kind}`);
+  if (verdict !== undefined) process.stdout.write(`${verdict.kind} with ${missing} rows missing, `);
   const moved = seen.writer !== load.writer;
   const { reason } = await topEpoch(aws);
   console.log(`${(seen.outageMs / 1_000).toFixed(1)} s without a commit${moved ? `, ${reason}` : ''}`);
@@ -221,7 +244,7 @@ export const playRound = async (
     isSingle: strikes.length === 1 && trouble === undefined,
     moved,
     gapMs: seen.outageMs,
-    rows: seen.rows,
+    rows: rowsForRestores(seen),
     forecast,
     expected,
   };

@@ -4,14 +4,16 @@
  * of each round has TEXT in its name. Half of the rounds have a standing trouble instead of a second fault; with `--standing` all have
  * one with TEXT in its name, or `any`.
  * No round begins after `--minutes`, or after SIGTERM. Backups run meanwhile, and the ledger also checks restores at the end.
- * On PostgreSQL, the consumer of a logical slot checks each round too.
+ * On PostgreSQL, the consumer of a logical slot checks each round too. MariaDB and MySQL end with `agent compare`.
  */
+
 import { chanceOf } from '../../test/support/failover/model/chance.ts';
 import { mountWithoutBarriers } from '../bed/volume.ts';
 import { machineLine } from '../bench/machine.ts';
 import { layCluster } from '../cluster/cluster.ts';
 import { attachDataDisks } from '../cluster/data-disks.ts';
 import { sharedDisk } from '../cluster/shared-disk.ts';
+import { applicationTroubles, setUpApplications, withPreparedTransactions } from './applications.ts';
 import { type Consumer, startConsumer, untilSlotOn, withLogicalWal } from './consumer.ts';
 import { type Fault, faults } from './fault-kinds.ts';
 import { playRound, type Round } from './fault-round.ts';
@@ -70,7 +72,10 @@ export const playFaults = async (args: readonly string[]): Promise<boolean> => {
   if (!['3', '5', '7'].includes(options.hosts))
     throw new Error(`--hosts ${options.hosts}: must be 3, 5 or 7; ${usage}`);
   const applies = ({ needsOrchestrator }: Fault): boolean => !(byAgents && needsOrchestrator);
-  const [all, lasting] = [faults.filter(applies), standingTroubles.filter(applies)];
+  const [all, lasting] = [
+    faults.filter(applies),
+    [...standingTroubles.filter(applies), ...applicationTroubles(options.server)],
+  ];
   const troubles = lasting.filter(
     ({ name }) => options.standing === 'any' || name.includes(options.standing),
   );
@@ -87,7 +92,10 @@ export const playFaults = async (args: readonly string[]): Promise<boolean> => {
   const disk = sharedDisk(backupTarget);
   const cluster = await layCluster({
     name: `soak-faults-${process.pid}`,
-    yaml: withBackups(withLogicalWal(yamlOf(options))).replace('expected: 3', `expected: ${options.hosts}`),
+    yaml: withBackups(withPreparedTransactions(withLogicalWal(yamlOf(options)))).replace(
+      'expected: 3',
+      `expected: ${options.hosts}`,
+    ),
     size: Number(options.hosts),
     // A restored server runs beside the live one.
     memoryMb: 2048,
@@ -102,6 +110,7 @@ export const playFaults = async (args: readonly string[]): Promise<boolean> => {
     }
     await cluster.bed.bootAll();
     await untilClusterReady(cluster, options);
+    await setUpApplications(cluster, options.server);
     await backUp(cluster);
     if (options.server === 'postgresql') {
       consumer = await startConsumer(cluster);
@@ -113,6 +122,8 @@ export const playFaults = async (args: readonly string[]): Promise<boolean> => {
     do rounds.push(await playRound(cluster, chance, { kinds, byAgents, consumer }, rounds.length + 1));
     while (rounds.length < count && Date.now() < end);
     if (consumer) console.log(`The consumer got all ${consumer.numbers().size} rows, and no other.`);
+    if (options.server !== 'postgresql')
+      console.log(await cluster.bed.host('orders-1').run(['agent', 'compare'], { timeoutMs: 600_000 }));
     await checkRestores(
       cluster,
       rounds.flatMap(({ rows }) => rows),
