@@ -1,7 +1,7 @@
 /**
  * The role record's epochs, with what this host and its peers know of each. `agent failovers` merges them with the hooks.
  */
-import { serverIn } from '../role/server-report.ts';
+
 import { type LossVerdict, verdictOf } from '../../cluster/record/verdict.ts';
 import { formerAddressOf } from '../../cluster/voters/listed.ts';
 import type { Facts } from '../../model/facts.ts';
@@ -9,6 +9,7 @@ import type { Outcome, StageResult } from '../../model/plan.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { ActivationEntry, ClaimEntry } from '../../model/roles.ts';
 import type { EffectRecord } from '../../model/state.ts';
+import { serverIn } from '../role/server-report.ts';
 
 export interface EpochReport {
   readonly epoch: number;

@@ -119,7 +119,8 @@ const head = (f: Failover, epochs: readonly EpochReport[]): string => {
 const verdictLines = ({ verdict }: Failover): readonly string[] => {
   if (verdict === undefined) return [];
   const { because, saved } = verdict;
-  const doubted = verdict.onlyIfCancelled === undefined ? 'possibly acknowledged' : 'acknowledged only if cancelled';
+  const doubted =
+    verdict.onlyIfCancelled === undefined ? 'possibly acknowledged' : 'acknowledged only if cancelled';
   const label = verdict.kind === 'nothing-lost' ? 'never acknowledged' : doubted;
   const file = saved && `  ${label}: ${saved.transactions}; saved on ${saved.instance} in ${saved.file}`;
   return [...(file === undefined ? [] : [file]), `  verdict: ${lossSummary(verdict)}; ${because}`];

@@ -23,7 +23,8 @@ export const originOf = (record: RoleRecord | undefined): Origin | undefined => 
 export const isNewCluster = (record: RoleRecord | undefined): boolean => originOf(record) !== undefined;
 
 /** Whether what its applications do can degrade the cluster. An older one is only warned, and keeps its exit codes. */
-export const isStrictCluster = (record: RoleRecord | undefined): boolean => (originOf(record)?.defaults ?? 0) >= 7;
+export const isStrictCluster = (record: RoleRecord | undefined): boolean =>
+  (originOf(record)?.defaults ?? 0) >= 7;
 
 export const verifiesByDefault = (record: RoleRecord | undefined): boolean =>
   (originOf(record)?.defaults ?? 0) >= 2;

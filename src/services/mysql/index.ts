@@ -241,4 +241,6 @@ const serverProfile: Profile<MysqlOptions, Observed> = {
   },
 };
 
-export const mysqlProfile = withDeclared(withPremises(withComparison(withAdminPort(serverProfile)), mysqlPremises));
+export const mysqlProfile = withDeclared(
+  withPremises(withComparison(withAdminPort(serverProfile)), mysqlPremises),
+);

@@ -1,5 +1,5 @@
 /** What is worth an alert, as one host sees it. The texts leave the cluster, so they quote no server and no program. Pure. */
-import { isAccepted } from '../../model/premise.ts';
+
 import { quorumOf } from '../../cluster/members/digest.ts';
 import { activationOf, isSwitchover, lastFailover } from '../../cluster/record/epochs.ts';
 import { type LossVerdict, lossSummary, verdictOf } from '../../cluster/record/verdict.ts';
@@ -8,6 +8,7 @@ import { counted } from '../../lib/style.ts';
 import { freeRatioOf, lowFreeRatio } from '../../model/disk-space.ts';
 import { highestUrgency, urgencyCodes } from '../../model/forecast.ts';
 import type { Overview } from '../../model/overview.ts';
+import { isAccepted } from '../../model/premise.ts';
 import type { RoleRecord } from '../../model/roles.ts';
 import type { Verdict } from '../../model/verdict.ts';
 import type { Alert } from './log.ts';
@@ -81,7 +82,8 @@ const failover = (view: HostView): readonly Condition[] => {
     .slice(-2)
     .map(({ holder }) => nameOf(view, holder.instance));
   const [isComplete, startedAt] = [last.handover?.kind === 'complete', Date.parse(last.at)];
-  const isQualified = last.handover?.kind === 'complete' && (last.handover.cancellable || last.handover.broken);
+  const isQualified =
+    last.handover?.kind === 'complete' && (last.handover.cancellable || last.handover.broken);
   const kept = isQualified
     ? 'It has every commit that a replica had received.'
     : 'No acknowledged commit was lost.';
@@ -93,7 +95,8 @@ const failover = (view: HostView): readonly Condition[] => {
       severity: isComplete ? 'warning' : 'critical',
       summary: `The primary failed over from ${from} to ${to}. ${commits}`,
       remedy: 'agent failovers',
-      holds: overview.outcome === 'pass' || overview.survives === true || overview.failsOver ? false : undefined,
+      holds:
+        overview.outcome === 'pass' || overview.survives === true || overview.failsOver ? false : undefined,
       ...eventAt(view, last.epoch, startedAt),
     },
   ];
@@ -120,7 +123,10 @@ const lossNews = (
   if (verdict.onlyIfCancelled !== undefined)
     return { severity: 'warning', summary: `After ${move}, ${lossSummary(verdict)}.` };
   return verdict.kind === 'unknown' && verdict.broken === undefined
-    ? { severity: 'warning', summary: `It is not known whether ${move} lost commits: the old primary has not reported.` }
+    ? {
+        severity: 'warning',
+        summary: `It is not known whether ${move} lost commits: the old primary has not reported.`,
+      }
     : undefined;
 };
 

@@ -118,7 +118,9 @@ export const evaluateComparisons = (
   return {
     problems: isStrict ? findings : [],
     warnings: [
-      ...(isStrict ? [] : findings.map(({ because, remedy }): Warning => ({ kind: 'limits', because, remedy }))),
+      ...(isStrict
+        ? []
+        : findings.map(({ because, remedy }): Warning => ({ kind: 'limits', because, remedy }))),
       ...replicas.flatMap(incomplete),
     ],
     remarks: equalRemarks(replicas, facts.at.wall),

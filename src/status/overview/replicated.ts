@@ -253,7 +253,10 @@ export const evaluateReplicated = (
     if (primary === undefined || durability === undefined || premises === undefined)
       return withoutPrimary(input, top?.holder.instance);
     if (!primary.serves)
-      return { ...withoutWrites(input, primary, servers, voting.length), problems: banProblems(input, primary) };
+      return {
+        ...withoutWrites(input, primary, servers, voting.length),
+        problems: banProblems(input, primary),
+      };
     return withWrites(
       primary,
       replicas,

@@ -1,10 +1,13 @@
 /** The short life of a MySQL cluster whose agents fail over without Orchestrator, under one ledger. */
+
 import { expect } from 'vitest';
 import { agentYaml, hurried, withoutOrchestrator } from '../../../lab/cluster/cluster.ts';
 import { untilOutOfSync } from '../../../lab/cluster/in-sync.ts';
 import { sql, untilAnswered } from '../../../lab/cluster/look.ts';
 import { primaryHostOf } from '../../../lab/cluster/standing.ts';
+import { typeRemedy, untilBroken } from '../../support/failover/premises.ts';
 import { dataOf } from '../../support/failover/waiting-commit.ts';
+import { statusSaying, typeRemedyOn } from '../../support/forecasts-on-hosts.ts';
 import { backupTarget, beginJourney, endJourney, form, life, roles } from '../../support/journey/database.ts';
 import { operate } from '../../support/journey/steps.ts';
 
@@ -18,6 +21,15 @@ step('three blank hosts form a cluster', async () => {
   const [primary, one] = await roles();
   expect(await sql(primary, 'SELECT @@version_comment')).not.toMatch(/mariadb/i);
   await untilAnswered(one, ['status'], 0, '2 of 2 replicas stream');
+});
+
+step('status withdraws a promise and foretells a stop, until their remedies are typed', async () => {
+  const [primary, one] = await roles();
+  await sql(primary, 'SET GLOBAL sync_binlog = 0');
+  await sql(one, 'SET GLOBAL transaction_read_only = ON');
+  await typeRemedy((await untilBroken(one, 'unsynced-commits')).remedy, one, life.hosts);
+  await typeRemedyOn(one, await statusSaying(primary, 0, /would be survived\.[\s\S]*it would refuse writes/));
+  await statusSaying(primary, 0, /^(?![\s\S]*refuse writes)/);
 });
 
 step('a replica makes a backup, which restores', async () => {

@@ -45,18 +45,27 @@ it.each([
 
 describe('alerts', () => {
   const lossAlerts = (record: HostView['record']) =>
-    conditions({ record }).flatMap(({ kind, severity, summary }) => (kind === 'loss' ? `${severity}: ${summary}` : []));
+    conditions({ record }).flatMap(({ kind, severity, summary }) =>
+      kind === 'loss' ? `${severity}: ${summary}` : [],
+    );
 
   it('do not announce a plain power loss as a loss', () => {
     expect(lossAlerts(recordWith({ lacks: '0-1-9' }))).toEqual([
-      expect.stringMatching(/^warning: After the failover to orders-2, no loss is known: .* never seen that here\.$/),
+      expect.stringMatching(
+        /^warning: After the failover to orders-2, no loss is known: .* never seen that here\.$/,
+      ),
     ]);
   });
 
   it('tell of a broken premise at once, unless it is waived', () => {
     const recordBreaking = (waived: boolean) => {
-      const broken = [{ name: 'outside-acknowledger', instance: 'i-1', because: 'a stranger acknowledges', waived }];
-      return { ...recordWith(), opened: [by.openedEntry(1), { ...opened, handover: { ...opened.handover, broken } }] };
+      const broken = [
+        { name: 'outside-acknowledger', instance: 'i-1', because: 'a stranger acknowledges', waived },
+      ];
+      return {
+        ...recordWith(),
+        opened: [by.openedEntry(1), { ...opened, handover: { ...opened.handover, broken } }],
+      };
     };
     expect(lossAlerts(recordBreaking(false))).toEqual([
       'critical: Commits may be lost in the failover to orders-2: a premise was broken (outside-acknowledger).',
