@@ -1,5 +1,7 @@
 /** The result of `agent compare`, as JSON and as text. Pure. */
-import { agreedOn, type Findings, someNames } from '../model/comparison.ts';
+
+import { someNames } from '../lib/some-names.ts';
+import { agreedOn, type Findings } from '../model/comparison.ts';
 
 export interface ReplicaResult extends Findings {
   readonly instance: string;

@@ -1,11 +1,7 @@
 /** Adds a run's findings to what earlier runs have found. What a run could not compare keeps its earlier result. Pure. */
-import {
-  type ComparisonStatus,
-  type Findings,
-  type Scope,
-  type Stamp,
-  someNames,
-} from '../model/comparison.ts';
+
+import { someNames } from '../lib/some-names.ts';
+import type { ComparisonStatus, Findings, Scope, Stamp } from '../model/comparison.ts';
 
 export interface Run {
   readonly server: string;

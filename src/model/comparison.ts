@@ -74,12 +74,6 @@ export interface ComparisonStatus {
 
 export const decodeComparisonStatus = decodeJobStatus<ComparisonStatus>;
 
-/** `a, b, c and 7 more`. */
-export const someNames = (names: readonly string[], count = names.length): string => {
-  const shown = names.slice(0, 5);
-  return `${shown.join(', ')}${count > shown.length ? ` and ${count - shown.length} more` : ''}`;
-};
-
 /**
  * The names in which two or more replicas all differ from the primary in the same way. The primary then has a change that no
  * binary log has.

@@ -20,7 +20,7 @@ export const staleAfterMs =
   defaultTerms.leaseMs + defaultTerms.noticeMs + defaultTerms.closeMs + defaultTerms.marginMs;
 
 /** An agent's status, or undefined if it did not answer. */
-type Reporter = { readonly services: ServiceReports; readonly ageMs?: number | undefined } | undefined;
+export type Reporter = { readonly services: ServiceReports; readonly ageMs?: number | undefined } | undefined;
 
 export const isFreshStatus = (status: Reporter): boolean => (status?.ageMs ?? 0) <= staleAfterMs;
 

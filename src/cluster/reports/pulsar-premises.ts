@@ -15,10 +15,13 @@ const premise = z.object({
 
 export type Premise = Readonly<z.output<typeof premise>>;
 
-export const premisesReport = declareReport("A broker's view of its settings, policies and subscriptions", {
-  premises: z
-    .array(premise)
-    .readonly()
-    .default([])
-    .describe('the premises of survival that its last check found broken, or close to breaking'),
-});
+export const brokerPremisesReport = declareReport(
+  "A broker's view of its settings, policies and subscriptions",
+  {
+    premises: z
+      .array(premise)
+      .readonly()
+      .default([])
+      .describe('the premises of survival that its last check found broken, or close to breaking'),
+  },
+);

@@ -56,7 +56,7 @@ const unfit = (snapshot: SwitchoverSnapshot, voter: Voter, barred: readonly stri
 const flawOf = (snapshot: SwitchoverSnapshot, { instance }: Voter): Unfit | undefined => {
   const { lacks } = publishedOf(snapshot, instance);
   if (lacks.length > 0) return [`it lacks ${lacks.join(', ')}`, 'give that host what it lacks'];
-  const because = whyLastChoice(snapshot.statuses.get(instance)?.services[snapshot.service]);
+  const because = whyLastChoice(snapshot.statuses.get(instance), snapshot.service);
   return because === undefined ? undefined : [because, 'agent status'];
 };
 

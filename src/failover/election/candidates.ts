@@ -6,7 +6,7 @@ import { receivedIn, type VoterReport, type VoterReports } from '../lossless/vot
 import { whyLastChoice } from '../premises/report.ts';
 import { freshServer } from '../role/server-report.ts';
 import type { RoleInput } from '../role/types.ts';
-import { isGone, isLeaving, isPassive, isUnequipped, peerOf, publishedBy } from '../role/voters.ts';
+import { isGone, isLeaving, isPassive, isUnequipped, peerOf, reportsOf } from '../role/voters.ts';
 
 const isPaused = (input: RoleInput, instance: string): boolean =>
   instance === input.self.instance ? input.paused === true : peerOf(input, instance)?.status?.paused === true;
@@ -70,7 +70,7 @@ export const candidatesOf = (
       // A takeover that has put the others below a server may still make that server writable.
       !replicas.some((other) => other.replicatesFrom === one.voter.address && !other.durability?.witness),
       one.voter.instance !== requested,
-      whyLastChoice(publishedBy(input, one.voter.instance)) !== undefined,
+      whyLastChoice(reportsOf(input, one.voter.instance), input.service) !== undefined,
       one.isOut === true,
       isUnequipped(input, one.voter.instance),
       -slotCount(input, one.voter.instance),

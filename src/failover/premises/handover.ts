@@ -4,22 +4,25 @@ import { forRecord, type RecordedPremise } from '../../model/premise.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { ClaimEntry, HandoverPremises } from '../../model/roles.ts';
 import type { RoleInput } from '../role/types.ts';
-import { publishedBy } from '../role/voters.ts';
+import { reportsOf } from '../role/voters.ts';
 import { premisesReport, whyDiffers } from './report.ts';
 
 /** Any voter counts, because the successor may have fetched from it. */
 const ofReplicas = (input: RoleInput): readonly RecordedPremise[] => {
   const record = lastKnown(input.roles)?.value;
   return ((record && newestVoters(record))?.members ?? []).flatMap(({ instance }) =>
-    premisesReport.decode(publishedBy(input, instance)).brokenPremises.map((one) => ({ ...one, instance })),
+    premisesReport
+      .anyAge(reportsOf(input, instance), input.service)
+      .brokenPremises.map((one) => ({ ...one, instance })),
   );
 };
 
 /** `opened`: the old primary's epoch. */
 export const premisesAtHandover = (input: RoleInput, { epoch, holder }: ClaimEntry): HandoverPremises => {
-  const { primaryPremises } = premisesReport.decode(input.local.published);
+  const own = reportsOf(input, input.self.instance);
+  const { primaryPremises } = premisesReport.anyAge(own, input.service);
   const ofPrimary = primaryPremises?.epoch === epoch ? primaryPremises.broken : [];
-  const difference = whyDiffers(input.local.published);
+  const difference = whyDiffers(own, input.service);
   const broken = forRecord([
     ...ofPrimary.map((one) => ({ ...one, instance: holder.instance })),
     ...(difference === undefined

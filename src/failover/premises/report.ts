@@ -1,6 +1,6 @@
 /** What an agent publishes about the premises of lossless failover (the premise rule in docs/internals/protocol.md). Pure. */
 import * as z from 'zod';
-import { declareReport } from '../../model/report.ts';
+import { declareReport, type Reporter } from '../../model/report.ts';
 import { comparisonReport } from '../role/comparison-report.ts';
 
 const brokenShape = z
@@ -46,14 +46,14 @@ export const premisesReport = declareReport('The premises of a database server',
   ),
 });
 
-/** Why a replica's data may not be the primary's, according to what its service has published. Undefined if nothing says so. */
-export const whyDiffers = (published: object | undefined): string | undefined => {
-  const { differingTables, awaitsComparison } = comparisonReport.decode(published);
+/** Why a replica's data may not be the primary's. Undefined if nothing says so. */
+export const whyDiffers = (status: Reporter, service: string): string | undefined => {
+  const { differingTables, awaitsComparison } = comparisonReport.anyAge(status, service);
   if (differingTables.length > 0)
     return `its data differs from the primary's in ${differingTables.join(', ')}`;
   return awaitsComparison ? 'its tables outside InnoDB have not been compared since it crashed' : undefined;
 };
 
 /** Why a replica is promoted only if no other can be. */
-export const whyLastChoice = (published: object | undefined): string | undefined =>
-  whyDiffers(published) ?? premisesReport.decode(published).brokenPremises[0]?.because;
+export const whyLastChoice = (status: Reporter, service: string): string | undefined =>
+  whyDiffers(status, service) ?? premisesReport.anyAge(status, service).brokenPremises[0]?.because;

@@ -10,6 +10,7 @@ import type { MemberList } from '../../model/membership.ts';
 import type { PeerAnswer } from '../../model/peer.ts';
 import type { PromotionOrder } from '../../model/promotion.ts';
 import type { Reading } from '../../model/reading.ts';
+import type { ServiceReports } from '../../model/report.ts';
 import type { Holder, Origin, RoleRecord, Voter } from '../../model/roles.ts';
 import type { Instant } from '../../model/time.ts';
 import type { InSyncReport } from '../in-sync/set.ts';
@@ -56,8 +57,8 @@ export interface LocalServer {
   readonly passive?: string;
   /** It lacks an extension, a plugin or the like that the primary has. */
   readonly unequipped?: boolean;
-  /** All that its service has published in this pass, for declared reports to read. */
-  readonly published?: object | undefined;
+  /** All that its agent has published in this pass, for declared reports to read. */
+  readonly published?: ServiceReports | undefined;
   /** Why an empty cluster must not begin with this server's settings. */
   readonly refusesToForm?: Pick<RefuseDecision, 'because' | 'remedy'> | undefined;
   /** The logical slots that it would have as the primary. */

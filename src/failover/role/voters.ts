@@ -8,7 +8,7 @@ import { acknowledgedUnder, clusterStatuses, knownUnder } from '../../cluster/re
 import { showDuration } from '../../lib/quantity.ts';
 import type { Member } from '../../model/membership.ts';
 import type { PeerAnswer, PeerStatus } from '../../model/peer.ts';
-import { isFreshStatus } from '../../model/report.ts';
+import { isFreshStatus, type Reporter } from '../../model/report.ts';
 import type { ClaimEntry, Voter, VotersEntry } from '../../model/roles.ts';
 import { freshServer, serverReport } from './server-report.ts';
 import { type RoleInput, type WaitDecision, wait } from './types.ts';
@@ -31,11 +31,11 @@ export const executedWhileWritable = (
 export const isPassive = (input: RoleInput, instance: string): boolean =>
   (instance === input.self.instance ? input.local : freshServer(input, instance)).passive !== undefined;
 
-/** What the service of a voter has published, however old. */
-export const publishedBy = (input: RoleInput, instance: string): object | undefined =>
+/** What a voter's agent has published, however old. */
+export const reportsOf = (input: RoleInput, instance: string): Reporter =>
   instance === input.self.instance
-    ? input.local.published
-    : answerOf(input, instance)?.status?.services[input.service];
+    ? { services: input.local.published ?? {} }
+    : answerOf(input, instance)?.status;
 
 export const isUnequipped = (input: RoleInput, instance: string): boolean =>
   instance === input.self.instance

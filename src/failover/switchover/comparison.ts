@@ -1,17 +1,20 @@
 /** A switchover's target whose data differs from the primary's, or may differ. Pure. */
-import { someNames } from '../../model/comparison.ts';
+
+import { someNames } from '../../lib/some-names.ts';
 import type { Objection, SwitchoverPlan } from '../../model/switchover.ts';
+import { whyLastChoice } from '../premises/report.ts';
 import { comparisonReport } from '../role/comparison-report.ts';
 import { serviceOf } from '../role/server-report.ts';
 import { type SwitchoverInput, type SwitchoverSnapshot, statusesOf } from './snapshot.ts';
 
-/** 0 for a member without a finding, 1 for one that awaits its comparison, 2 for one that differs. */
+/** 0 for a member without a finding, 1 for one that awaits its comparison or breaks a premise, 2 for one that differs. */
 export const comparisonRank = (
   { statuses, service }: Pick<SwitchoverSnapshot, 'statuses' | 'service'>,
   instance: string,
 ): number => {
-  const { differingTables, awaitsComparison } = comparisonReport.anyAge(statuses.get(instance), service);
-  return differingTables.length > 0 ? 2 : Number(awaitsComparison);
+  const status = statuses.get(instance);
+  if (comparisonReport.anyAge(status, service).differingTables.length > 0) return 2;
+  return Number(whyLastChoice(status, service) !== undefined);
 };
 
 export const differenceOf = (

@@ -118,7 +118,7 @@ const unequipped = (input: CandidatesInput, host: string): Unfit | undefined => 
     const services = servicesAt(address);
     const { lacks } = serverIn(services);
     if (lacks.length > 0) return `${address} lacks ${lacks.join(', ')}`;
-    const because = whyLastChoice(services[serviceOf({ services }) ?? '']);
+    const because = whyLastChoice({ services }, serviceOf({ services }) ?? '');
     return because && `on ${address}, ${because}`;
   };
   const willDo = ({ address }: Voter): boolean => {

@@ -44,7 +44,7 @@ const foundIn = ({ top, service, primary, replicas }: PremisesInput): readonly F
 const differingIn = ({ service, replicas }: PremisesInput): readonly Found[] => {
   const able = replicas.filter(({ serves }) => serves);
   const differing = able.flatMap(({ host }): readonly Found[] => {
-    const because = whyDiffers(host.services[service]);
+    const because = whyDiffers(host, service);
     return because === undefined
       ? []
       : [{ name: 'differing-data', because, remedy: 'agent rebuild --yes', host }];

@@ -1,6 +1,6 @@
 /** What an application finds after the agents have rolled two brokers: its acknowledgements, its expiry and its grants. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { premisesReport } from '../../../src/cluster/reports/pulsar-premises.ts';
+import { brokerPremisesReport } from '../../../src/cluster/reports/pulsar-premises.ts';
 import { tcpLines } from '../../../src/host/tcp/tcp.ts';
 import type { JsonObject } from '../../../src/model/json.ts';
 import { eachLedger, znodesAt } from '../../../src/services/pulsar/bookkeeper/copies/ledgers.ts';
@@ -176,7 +176,7 @@ it('announces the restart that delivers acknowledged messages again, and does no
     `stores 10000 gaps between acknowledgements, and subscription workers of ${jobs}`,
   );
   expect(await host.checkCluster()).toContainEqual(expect.objectContaining({ because, outcome: 'degraded' }));
-  expect(premisesReport.own(await host.look(), 'broker').premises).toMatchObject([
+  expect(brokerPremisesReport.own(await host.look(), 'broker').premises).toMatchObject([
     { isBroken: true, because },
   ]);
   host.configure('broker', { settings });

@@ -35,7 +35,7 @@ export const roleInputOf = (input: ProfileInput<unknown>, facts: Facts, own: OfD
   cluster: input.config.cluster.name,
   local: {
     ...own.local,
-    published: facts.published?.[input.service],
+    published: facts.published,
     failoverSlots: serverReport.own(facts, input.service).failoverSlots,
     ...sinceOf(facts.writability?.[input.service]),
     ...(serverReport.own(facts, input.service).lacks.length > 0 && { unequipped: true }),

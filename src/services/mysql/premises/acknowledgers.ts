@@ -3,8 +3,8 @@
  * replicas, so the voters are subtracted from that count. Pure.
  */
 import { shellWord } from '../../../lib/shell.ts';
+import { someNames } from '../../../lib/some-names.ts';
 import type { BrokenPremise } from '../../../model/premise.ts';
-import { someOf } from '../../common/premises/names.ts';
 import type { DialectName } from '../observed.ts';
 
 /** A connection over which the primary sends its binary log. */
@@ -77,9 +77,9 @@ export const outsideAcknowledger = (
   return [
     {
       name,
-      because: `a replica that is no voter acknowledges its commits (${names.length > 1 ? 'one of ' : ''}${someOf(names)})`,
+      because: `a replica that is no voter acknowledges its commits (${names.length > 1 ? 'one of ' : ''}${someNames(names)})`,
       remedy: `${dialect} -e ${shellWord(leaving[dialect])} # or turn semi-sync off in the program that reads the binary log`,
-      where: someOf(addresses),
+      where: someNames(addresses),
     },
   ];
 };

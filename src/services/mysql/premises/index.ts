@@ -2,12 +2,12 @@
 import { newestVoters } from '../../../cluster/voters/listed.ts';
 import { freshServer } from '../../../failover/role/server-report.ts';
 import { shellWord } from '../../../lib/shell.ts';
+import { someNames } from '../../../lib/some-names.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { BrokenPremise } from '../../../model/premise.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { ClaimEntry } from '../../../model/roles.ts';
 import type { PremiseWatch } from '../../common/premises/index.ts';
-import { someOf } from '../../common/premises/names.ts';
 import { qualified } from '../contents/names.ts';
 import { dialects } from '../dialect/index.ts';
 import type { Observed } from '../observed.ts';
@@ -41,7 +41,7 @@ const memoryTables = ({ contents }: Observed): readonly BrokenPremise[] => {
   return [
     {
       name: 'volatile-tables',
-      because: `a restart of any server empties its MEMORY tables (${someOf(names)})`,
+      because: `a restart of any server empties its MEMORY tables (${someNames(names)})`,
       remedy: `agent sql -e ${shellWord(statements.join('; '))}`,
     },
   ];

@@ -1,20 +1,11 @@
 /** The premises that the clients of a PostgreSQL primary can break, each with the statement that ends it. Pure. */
-import { identifier } from '../../../lib/postgresql-quote.ts';
-import { shellWord } from '../../../lib/shell.ts';
+
+import { mostNamed, someNames } from '../../../lib/some-names.ts';
 import type { BrokenPremise } from '../../../model/premise.ts';
 import type { Voter } from '../../../model/roles.ts';
-import { mostNamed, someOf } from '../../common/premises/names.ts';
 import { standbyName } from '../cluster/connection.ts';
+import { commandIn, sqlName } from '../forecast/cures.ts';
 import type { Answers } from './observe.ts';
-
-/** psql takes a bare name with an equals sign for a whole connection string. */
-const databaseOption = (database: string): string =>
-  shellWord(
-    `--dbname=${/^\w+$/.test(database) ? database : `dbname='${database.replaceAll(/['\\]/g, '\\$&')}'`}`,
-  );
-
-const agentSql = (statements: readonly string[], database?: string): string =>
-  `agent sql -e ${shellWord(statements.join('; '))}${database === undefined ? '' : ` -- ${databaseOption(database)}`}`;
 
 /** Only a voter's name is admitted, so such a standby was made from a member, with its `primary_conninfo`. */
 export const outsideStandbys = (
@@ -32,14 +23,14 @@ export const outsideStandbys = (
   return [
     {
       name: 'outside-acknowledger',
-      because: `a standby that is no voter acknowledges its commits under a voter's name (${someOf(addresses)})`,
+      because: `a standby that is no voter acknowledges its commits under a voter's name (${someNames(addresses)})`,
       remedy: 'give that standby an application_name of its own in primary_conninfo, and reload it',
-      where: someOf(addresses),
+      where: someNames(addresses),
     },
   ];
 };
 
-export const loweredCommits = ({ lowered }: Answers): readonly BrokenPremise[] => {
+export const loweredCommits = (service: string, { lowered }: Answers): readonly BrokenPremise[] => {
   if (lowered.length === 0) return [];
   const names = lowered.map(({ role, database }) =>
     [
@@ -48,37 +39,37 @@ export const loweredCommits = ({ lowered }: Answers): readonly BrokenPremise[] =
     ].join(' in '),
   );
   const statements = lowered.slice(0, mostNamed).map(({ role, database }) => {
-    const scope = database === null ? '' : ` IN DATABASE ${identifier(database)}`;
-    return `ALTER ROLE ${role === null ? 'ALL' : identifier(role)}${scope} RESET synchronous_commit`;
+    const scope = database === null ? '' : ` IN DATABASE ${sqlName(database)}`;
+    return `ALTER ROLE ${role === null ? 'ALL' : sqlName(role)}${scope} RESET synchronous_commit`;
   });
   return [
     {
       name: 'commits-without-wait',
-      because: `synchronous_commit is lowered for ${someOf(names)}, whose commits wait for no replica's disk`,
-      remedy: `${agentSql(statements)} # sessions keep the old value until they reconnect`,
+      because: `synchronous_commit is lowered for ${someNames(names)}, whose commits wait for no replica's disk`,
+      remedy: `${commandIn(service, 'postgres', ...statements)} # sessions keep the old value until they reconnect`,
     },
   ];
 };
 
 /** The worker tells its publisher to forget what it has committed here. By default that commit waits for nothing. */
-export const hastySubscriptions = ({ subscriptions }: Answers): readonly BrokenPremise[] => {
+export const hastySubscriptions = (service: string, { subscriptions }: Answers): readonly BrokenPremise[] => {
   if (subscriptions.length === 0) return [];
   const names = subscriptions.map(({ name, database }) => `${name} in ${database}`);
   const commands = subscriptions
     .slice(0, mostNamed)
     .map(({ name, database }) =>
-      agentSql([`ALTER SUBSCRIPTION ${identifier(name)} SET (synchronous_commit = on)`], database),
+      commandIn(service, database, `ALTER SUBSCRIPTION ${sqlName(name)} SET (synchronous_commit = on)`),
     );
   return [
     {
       name: 'subscriptions-without-wait',
-      because: `a subscription confirms rows to its publisher before a replica has them (${someOf(names)})`,
+      because: `a subscription confirms rows to its publisher before a replica has them (${someNames(names)})`,
       remedy: commands.join(' && '),
     },
   ];
 };
 
-export const unloggedTables = ({ unlogged }: Answers): readonly BrokenPremise[] => {
+export const unloggedTables = (service: string, { unlogged }: Answers): readonly BrokenPremise[] => {
   const [first] = unlogged;
   if (first === undefined) return [];
   const names = unlogged.flatMap(({ database, names }) => names.map((name) => `${name} in ${database}`));
@@ -86,10 +77,11 @@ export const unloggedTables = ({ unlogged }: Answers): readonly BrokenPremise[] 
   return [
     {
       name: 'volatile-tables',
-      because: `no replica has the rows of its unlogged tables (${someOf(names, count)})`,
-      remedy: agentSql(
-        first.names.map((name) => `ALTER TABLE ${name} SET LOGGED`),
+      because: `no replica has the rows of its unlogged tables (${someNames(names, count)})`,
+      remedy: commandIn(
+        service,
         first.database,
+        ...first.names.map((name) => `ALTER TABLE ${name} SET LOGGED`),
       ),
     },
   ];

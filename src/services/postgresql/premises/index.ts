@@ -20,18 +20,18 @@ export const postgresqlPremises: PremiseWatch<
       ...(await readPremises(sql, input, at.mono, ctx)),
       cancels: hasFoundCancels(input),
     },
-  examine: ({ options }, { roles }, { answers }, part) => {
+  examine: ({ service, options }, { roles }, { answers }, part) => {
     const hiding = brokenByHiding(answers.hiding, options);
     if (part.kind === 'replica') return { broken: hiding };
-    const always = [...hiding, ...unloggedTables(answers)];
+    const always = [...hiding, ...unloggedTables(service, answers)];
     if (part.claim.lossless === undefined) return { broken: always };
     const record = lastKnown(roles)?.value;
     const voters = (record && newestVoters(record))?.members ?? [];
     return {
       broken: [
         ...outsideStandbys(answers, voters),
-        ...loweredCommits(answers),
-        ...hastySubscriptions(answers),
+        ...loweredCommits(service, answers),
+        ...hastySubscriptions(service, answers),
         ...always,
       ],
       cancels: answers.cancels,

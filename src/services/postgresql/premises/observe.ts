@@ -1,8 +1,8 @@
 /** Reads from the catalog what the premises of a PostgreSQL cluster depend on. No code of an application runs. */
 import type { Sql } from '../../../host/sql/port.ts';
 import { Refreshed } from '../../../lib/refreshed.ts';
+import { mostNamed } from '../../../lib/some-names.ts';
 import type { CallContext } from '../../../model/call.ts';
-import { mostNamed } from '../../common/premises/names.ts';
 import type { Input } from '../options.ts';
 import { socketOf } from '../places.ts';
 import { hidingSettings } from './settings.ts';

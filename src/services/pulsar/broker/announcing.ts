@@ -2,7 +2,7 @@
  * Publishes the premises that the broker's last check has found, and announces each restart or unload by the agent that delivers
  * acknowledged messages again. Nothing is held back for them.
  */
-import { type Premise, premisesReport } from '../../../cluster/reports/pulsar-premises.ts';
+import { brokerPremisesReport, type Premise } from '../../../cluster/reports/pulsar-premises.ts';
 import type { BaseFacts } from '../../../engine/profile/profile.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { field } from '../../../model/fields.ts';
@@ -20,7 +20,7 @@ export const keepPremises = ({ host }: BaseFacts, premises: readonly Premise[]):
 export const keptPremises = ({ host }: BaseFacts): readonly Premise[] => found.get(host.machineId) ?? [];
 
 export const publishPremises = (premises: readonly Premise[] = []) =>
-  premisesReport.write({ premises: premises.length > 0 ? premises : undefined });
+  brokerPremisesReport.write({ premises: premises.length > 0 ? premises : undefined });
 
 export const redeliveryNote = declareNote(
   '<service>.redelivery',

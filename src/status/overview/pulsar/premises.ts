@@ -1,5 +1,5 @@
 /** The settings, policies and subscriptions with which the loss of a host would do harm, although all servers run. Pure. */
-import { type Premise, premisesReport } from '../../../cluster/reports/pulsar-premises.ts';
+import { brokerPremisesReport, type Premise } from '../../../cluster/reports/pulsar-premises.ts';
 import { counted } from '../../../lib/style.ts';
 import type { Warning } from '../../../model/overview.ts';
 import { openLedgersIn } from './copies.ts';
@@ -23,7 +23,7 @@ const ledgerPremises = (bookies: readonly PulsarServer[]): readonly Premise[] =>
 };
 
 const reportedBy = ({ host, service }: PulsarServer): readonly Premise[] =>
-  premisesReport.anyAge(host.status, service).premises;
+  brokerPremisesReport.anyAge(host.status, service).premises;
 
 /** A degraded check is a problem, and needs no warning. */
 const isProblem = (broker: PulsarServer, { kind }: Premise): boolean =>

@@ -20,7 +20,10 @@ const recorded = (name: string, instance = 'i-1') => ({ name, instance, because:
 describe('the handover', () => {
   const premisesWith = (published: JsonObject, other: JsonObject = {}) =>
     premisesAtHandover(
-      losslessCase({ local: { published }, peers: [told('i-3', 'a', witness('a'), other)] })[0],
+      losslessCase({
+        local: { published: { mysql: published } },
+        peers: [told('i-3', 'a', witness('a'), other)],
+      })[0],
       firstEpoch,
     );
 
@@ -62,7 +65,7 @@ describe('the handover', () => {
 
 describe('the successor', () => {
   const orderWith = (published: JsonObject, peers = [told('i-3', 'a', witness('a'))]) => {
-    const [input, record] = losslessCase({ local: { published }, peers });
+    const [input, record] = losslessCase({ local: { published: { mysql: published } }, peers });
     const reports = voterReportsIn(input, record, firstEpoch);
     return candidatesOf(input, reports, firstEpoch, firstEpoch).map(({ voter }) => voter.instance);
   };

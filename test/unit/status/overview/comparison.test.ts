@@ -50,3 +50,12 @@ it.each([differs('f'), awaits])(
     expect(differenceOf(plan, switchoverInput())).toEqual([]);
   },
 );
+
+it('prefers a replica that breaks no premise, and objects to none that does', () => {
+  const brokenPremises = [{ name: 'replication-filters', because: 'it has a filter', remedy: '' }];
+  const input = switchoverInput({
+    told: { 'i-2': { server: { brokenPremises } }, 'i-3': { server: { lagSeconds: 5 } } },
+  });
+  expect(decideSwitchover(input)).toMatchObject({ to: { instance: 'i-3' } });
+  expect(differenceOf(plan, input)).toEqual([]);
+});
