@@ -1,4 +1,4 @@
-/** With `binlog_do_db`, a database is on MariaDB's primary alone: a failover keeps its rows, and the manual's steps end the filter. */
+/** With `binlog_ignore_db`, a database is on MariaDB's primary alone: a failover keeps its rows, and the manual's steps end the filter. */
 import { afterAll, beforeAll, expect, vi } from 'vitest';
 import type { Host } from '../../../lab/bed/index.ts';
 import {
@@ -21,7 +21,7 @@ const yamlWith = (...options: readonly string[]): string =>
     'restart_interval: 2s',
   );
 
-const filter = 'settings: { binlog_do_db: shop }';
+const filter = 'settings: { binlog_ignore_db: crm }';
 
 let cluster: Cluster;
 
@@ -45,7 +45,7 @@ const roles = async (): Promise<readonly [Host, ...Host[]]> => {
 const addLead = (host: Host, name: string) =>
   sql(
     host,
-    `CREATE DATABASE crm; CREATE TABLE crm.leads (name CHAR(20) PRIMARY KEY); INSERT INTO crm.leads VALUES ('${name}')`,
+    `CREATE DATABASE crm; USE crm; CREATE TABLE leads (name CHAR(20) PRIMARY KEY); INSERT INTO crm.leads VALUES ('${name}')`,
   );
 
 step('the cluster forms with a waiver, and is degraded without it', async () => {
@@ -89,12 +89,12 @@ step("the manual's steps end the filter, and every member has the database", asy
   await reconfigure(cluster.hosts, yamlWith());
   for (const replica of replicas)
     await expect
-      .poll(() => sql(replica, 'SHOW MASTER STATUS').catch(() => 'shop'), patiently)
-      .not.toContain('shop');
+      .poll(() => sql(replica, 'SHOW MASTER STATUS').catch(() => 'crm'), patiently)
+      .not.toContain('crm');
   await untilAnswered(primary, ['switchover', '--yes'], 0, 'is the primary');
   await expect
-    .poll(() => sql(primary, 'SHOW MASTER STATUS').catch(() => 'shop'), patiently)
-    .not.toContain('shop');
+    .poll(() => sql(primary, 'SHOW MASTER STATUS').catch(() => 'crm'), patiently)
+    .not.toContain('crm');
   await untilBroken(primary, 'uncompared-data');
   expect(await statusOn(primary)).not.toMatchObject({ survives: true });
   await untilAnswered(primary, ['compare'], 0, '');

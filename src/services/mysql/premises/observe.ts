@@ -51,7 +51,8 @@ type Entries = readonly (readonly [variable: string, value: string])[];
 const filtersIn = (row: Row | undefined): Entries =>
   Object.keys(row ?? {})
     .filter((column) => watchedVariables.includes(column.toLowerCase()))
-    .map((column) => [column.toLowerCase(), text(row, column)]);
+    // The server reads the agent's option file twice, and lists a filter each time.
+    .map((column) => [column.toLowerCase(), [...new Set(text(row, column).split(','))].join()]);
 
 const logFiltersOf = perServer<{ start?: string; filters?: Entries }>(() => ({}));
 
