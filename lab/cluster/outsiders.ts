@@ -1,5 +1,6 @@
 /** Servers without an agent that users attach to a cluster: a replica of MariaDB or MySQL, and a publisher for PostgreSQL. */
 import type { Host } from '../bed/index.ts';
+import { outsideHost } from '../watch/sample.ts';
 import type { Cluster } from './cluster.ts';
 import { sql, until } from './look.ts';
 import { wordsOf } from './server.ts';
@@ -8,7 +9,7 @@ import { startPlainServer } from './standby.ts';
 const password = 'outsider-of-the-test';
 
 const bootWithoutAgent = async ({ bed }: Cluster): Promise<Host> => {
-  const host = await bed.addHost({ name: 'outside', memoryMb: 1024 });
+  const host = await bed.addHost({ name: outsideHost, memoryMb: 1024 });
   await host.disable('hostkeel.service');
   await host.boot();
   return host;

@@ -9,6 +9,7 @@ import {
   defaultIntervalMs,
   mono,
   off,
+  outsideHost,
   primaryIntervalMs,
   raftIntervalMs,
   type Sample,
@@ -82,7 +83,8 @@ setInterval(() => {
 // It ends by a signal, at which Node writes none.
 flushCompileCache();
 
-const watched = attachBed(name).hosts.flatMap((host) => [
+const members = attachBed(name).hosts.filter((host) => host.name !== outsideHost);
+const watched = members.flatMap((host) => [
   follow(host, 'sql', new SqlProbe(driverOf(host)), intervalMs),
   ...(raft
     ? [follow(host, 'raft', raftProbe(host.address, auth), Math.max(intervalMs, raftIntervalMs))]

@@ -42,6 +42,9 @@ export interface WatchOptions {
   readonly raft?: boolean;
 }
 
+/** The host of this name belongs to no cluster, so its server may write beside the primary. It is not watched. */
+export const outsideHost = 'outside';
+
 export const defaultIntervalMs = 50;
 /** Balancers poll about once a second, and each poll is work for the watched agent. */
 export const primaryIntervalMs = 100;
