@@ -1,7 +1,9 @@
-/** A query for what a server's clients or its own workers change, and what cannot wait for the next cycle. */
+/** Queries for what a server's clients or its own workers change, and what cannot wait for the next cycle. */
 import type { SqlTarget } from './step.ts';
 
 export interface ServerWatch {
+  readonly name: string;
   readonly target: SqlTarget;
-  readonly query: string;
+  /** They run in one session. */
+  readonly queries: readonly string[];
 }

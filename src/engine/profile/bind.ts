@@ -104,7 +104,7 @@ export interface BoundService {
   /** Says how to ask the server for its backlog, and how to delay its commits. Undefined if the service has no primary. */
   flowControl?(facts: Facts): FlowControl | undefined;
   /** Says what to ask the server between the cycles, if anything. */
-  watch?(facts: Facts): ServerWatch | undefined;
+  watches?(facts: Facts): readonly ServerWatch[] | undefined;
   /** Asks the server whether it is writable. Undefined if the service has no primary. */
   isWritable(ports: ServicePorts, ctx: CallContext): Promise<boolean | undefined>;
   /** Checks whether the arbiter has stopped listening. Undefined unless the service is an arbiter. */
@@ -185,7 +185,7 @@ const bindOperations = <Options, Observed>(
     serverToGuard: (facts, opened) =>
       profile.primary?.guard.serverToGuard(at(facts), facts, own(facts), opened),
     serverDisk: (facts) => profile.primary?.serverDisk(at(facts), facts, own(facts)),
-    watch: (facts) => profile.primary?.watch?.(at(facts), facts, own(facts)),
+    watches: (facts) => profile.primary?.watches?.(at(facts), facts, own(facts)),
     flowControl: (facts) => profile.primary?.flowControl(at(facts), facts, own(facts)),
     drillSettings: (facts) => ({
       ...profile.primary?.drillSettings(at(facts), facts, own(facts)),

@@ -157,7 +157,7 @@ export interface PrimaryOperations<Options, Observed> {
   /** Says how to ask the server for its backlog, and how to delay its commits. */
   readonly flowControl: PureOperation<Options, Observed, FlowControl>;
   /** Says what to ask the server between the cycles. Another answer starts one. */
-  readonly watch?: PureOperation<Options, Observed, ServerWatch | undefined>;
+  readonly watches?: PureOperation<Options, Observed, readonly ServerWatch[]>;
   /** Decides whether an operator may promote this host's server now. Pure. */
   readonly decidePromotion: (
     input: ProfileInput<Options>,

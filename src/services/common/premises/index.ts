@@ -4,6 +4,7 @@ import { serverReport } from '../../../failover/role/server-report.ts';
 import type { CallContext } from '../../../model/call.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { BrokenPremise } from '../../../model/premise.ts';
+import type { ServerWatch } from '../../../model/server-watch.ts';
 import { earlierIn, within } from '../observe.ts';
 import { settingsAdvice, type Waiving } from './option.ts';
 import { type Findings, type Part, premisesStages, publishPremises } from './state.ts';
@@ -24,6 +25,11 @@ export interface PremiseWatch<Options, Observed, Answers> {
     seen: { readonly observed: Observed; readonly answers: Answers },
     part: Part,
   ) => Findings;
+  /** What to ask a writable server between the cycles, so that a broken premise is seen within seconds. Pure. */
+  readonly between: (
+    input: ProfileInput<Options>,
+    observed: Observed,
+  ) => Omit<ServerWatch, 'name'> | undefined;
   /** The premises that the option `settings` breaks. Pure. */
   readonly configured: (options: Options) => readonly BrokenPremise[];
   readonly isComparable: boolean;
@@ -37,8 +43,21 @@ export const withPremises = <Options extends Waiving, Observed extends object, A
 ): Profile<Options, Observed & { readonly premises?: Answers | undefined }> => {
   /** By the agent's SQL client. A reading that fails leaves the last one in force. */
   const lastAnswers = new WeakMap<object, Answers>();
+  const { primary } = profile;
   return {
     ...profile,
+    ...(primary && {
+      primary: {
+        ...primary,
+        watches: (input, facts, observed) => {
+          const own = watch.between(input, observed);
+          return [
+            ...(primary.watches?.(input, facts, observed) ?? []),
+            ...(own ? [{ name: 'premises', ...own }] : []),
+          ];
+        },
+      },
+    }),
     advise: (input) => [
       ...(profile.advise?.(input) ?? []),
       ...settingsAdvice(watch.configured(input.options), input.options),

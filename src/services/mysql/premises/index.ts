@@ -14,7 +14,7 @@ import type { Observed } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
 import { replicationUsers } from '../replication/desired/in-sync.ts';
 import { type OtherVoter, outsideAcknowledger } from './acknowledgers.ts';
-import { type Answers, readPremises } from './observe.ts';
+import { type Answers, briefQuestions, readPremises } from './observe.ts';
 import { brokenBySettings, brokenByVariables } from './variables.ts';
 
 const otherVoters = (
@@ -75,6 +75,8 @@ export const mysqlPremises: PremiseWatch<MysqlOptions, Observed, Answers> = {
       cancels: dialect === 'mariadb' && (server.semiSync?.unacknowledged ?? 0) > 0,
     };
   },
+  between: ({ options: { socket } }, { server }) =>
+    lastKnown(server)?.value.readOnly === false ? { target: { socket }, queries: briefQuestions } : undefined,
   configured: brokenBySettings,
   isComparable: true,
 };

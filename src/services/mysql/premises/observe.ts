@@ -30,12 +30,14 @@ const variablesQuestion = `SHOW GLOBAL VARIABLES WHERE variable_name IN ('${watc
 
 const sendersQuestion = `SELECT id, user, address FROM ${processlistByAddress} WHERE command LIKE 'Binlog Dump%'`;
 
+const countQuestion =
+  "SHOW GLOBAL STATUS WHERE variable_name IN ('rpl_semi_sync_master_clients', 'rpl_semi_sync_source_clients')";
+
 /** A sender is listed before it is counted, and until after that. So the two lists have all that were counted. */
-const senderQuestions = [
-  sendersQuestion,
-  "SHOW GLOBAL STATUS WHERE variable_name IN ('rpl_semi_sync_master_clients', 'rpl_semi_sync_source_clients')",
-  sendersQuestion,
-];
+const senderQuestions = [sendersQuestion, countQuestion, sendersQuestion];
+
+/** Their answers change when a premise of the primary breaks. The list of senders costs more with each client, and is left out. */
+export const briefQuestions = [variablesQuestion, countQuestion];
 
 const sendersIn = ([before = [], counts = [], after = []]: readonly (readonly Row[])[]): Senders => ({
   all: [...new Map([...before, ...after].map((row) => [number(row, 'id'), row])).values()].map((row) => ({

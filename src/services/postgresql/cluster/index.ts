@@ -20,7 +20,7 @@ import { observe } from '../observe.ts';
 import { defaultsOf, type Observed } from '../observed.ts';
 import type { Input, PostgresqlOptions } from '../options.ts';
 import { placesOf } from '../places.ts';
-import { slotWatch } from '../slots/index.ts';
+import { slotWatches } from '../slots/index.ts';
 import { physicalProblems } from '../standby/link.ts';
 import { publishSource, sourceVerdicts } from '../standby/verdict.ts';
 import { isTuned } from '../tuning.ts';
@@ -65,7 +65,7 @@ const primary: PrimaryOperations<PostgresqlOptions, Observed> = {
   isWritable,
   serverDisk,
   flowControl,
-  watch: (input, _, observed) => slotWatch(input, observed),
+  watches: (input, _, observed) => slotWatches(input, observed),
   guard: {
     serverToGuard: (input, facts, observed, opened) =>
       serverOf(observed)?.isMember === false || memberOf(observed)?.phase === 'single'

@@ -6,8 +6,9 @@ import { hasFoundCancels } from '../cluster/cancelled-commits.ts';
 import { serverOf } from '../cluster/reports.ts';
 import type { Observed } from '../observed.ts';
 import type { PostgresqlOptions } from '../options.ts';
+import { socketOf } from '../places.ts';
 import { hastySubscriptions, loweredCommits, outsideStandbys, unloggedTables } from './findings.ts';
-import { type Answers, readPremises } from './observe.ts';
+import { type Answers, briefQuestions, readPremises } from './observe.ts';
 import { brokenByHiding, brokenBySettings } from './settings.ts';
 
 export const postgresqlPremises: PremiseWatch<
@@ -37,6 +38,10 @@ export const postgresqlPremises: PremiseWatch<
       cancels: answers.cancels,
     };
   },
+  between: (input, observed) =>
+    serverOf(observed)?.readOnly === false
+      ? { target: { socket: socketOf(input), database: 'postgres' }, queries: briefQuestions }
+      : undefined,
   configured: brokenBySettings,
   isComparable: false,
 };

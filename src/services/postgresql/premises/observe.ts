@@ -49,6 +49,11 @@ const unloggedQuery = `WITH unlogged AS (SELECT format('%I.%I', nspname, relname
   SELECT json_build_object('count', (SELECT count(*) FROM unlogged),
     'names', ARRAY(SELECT name FROM unlogged ORDER BY 1 LIMIT ${mostNamed})) AS found`;
 
+const catalogOnly = 'SET search_path = pg_catalog, pg_temp';
+
+/** Their answers change when a premise of the primary breaks, but for a new unlogged table. */
+export const briefQuestions = [catalogOnly, catalogQuery];
+
 const ask = async <T>(
   sql: Sql,
   input: Input,
@@ -56,7 +61,7 @@ const ask = async <T>(
   query: string,
   ctx: CallContext,
 ): Promise<T> => {
-  const statements = [['SET search_path = pg_catalog, pg_temp'], [query]];
+  const statements = [[catalogOnly], [query]];
   const [, [row] = []] = await sql.query({ socket: socketOf(input), database }, statements, ctx);
   return JSON.parse(String(row?.['found']));
 };

@@ -26,5 +26,7 @@ export const failoverSlotStages = (present: Present): readonly DesiredStage[] =>
 const query = `SELECT slot_name, temporary, invalidation_reason, state FROM pg_replication_slots
   LEFT JOIN pg_stat_get_wal_senders() ON pid = active_pid AND NOT failover WHERE failover OR slot_name ~ '__rx$' ORDER BY slot_name`;
 
-export const slotWatch = (input: Input, observed: Observed): ServerWatch | undefined =>
-  serverOf(observed)?.slotState.canSync ? { target: memberPlacesOf(input).target, query } : undefined;
+export const slotWatches = (input: Input, observed: Observed): readonly ServerWatch[] =>
+  serverOf(observed)?.slotState.canSync
+    ? [{ name: 'slots', target: memberPlacesOf(input).target, queries: [query] }]
+    : [];
