@@ -60,6 +60,8 @@ const draw = (chance: Chance, kinds: Kinds, hosts: readonly Host[], primary: Hos
 
 /** How long a standing trouble lasts before the fault, ms. */
 const standingMs = 20_000;
+/** The same for what an application does, which status has to know of sooner. */
+const applicationMs = 8_000;
 
 /** Prints and returns whether status says that a failover would follow the loss of the primary; undefined if it does not know. */
 const forecastOf = async (primary: Host, trouble: Fault | undefined): Promise<boolean | undefined> => {
@@ -197,7 +199,7 @@ export const playRound = async (
   const during = trouble === undefined ? '' : `with ${trouble.name}, `;
   process.stdout.write(`${number}. ${new Date().toISOString().slice(11, 19)} ${during}${what}: `);
   const endTrouble = troubled && (await trouble.begin(cluster, troubled));
-  if (trouble !== undefined) await sleep(standingMs);
+  if (trouble !== undefined) await sleep(trouble.isApplication ? applicationMs : standingMs);
   const forecast = await forecastOf(load.writer, trouble);
   const before = await topEpoch(aws);
   const expected = mustCommit({
