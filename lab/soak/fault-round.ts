@@ -63,10 +63,22 @@ const standingMs = 20_000;
 /** The same for what an application does, which status has to know of sooner. */
 const applicationMs = 8_000;
 
+const overviewOn = async (host: Host): Promise<Overview> =>
+  JSON.parse((await agent(host, 'status', '--format', 'json')).stdout).cluster;
+
+/** Status foretells nothing while a busy server takes half a second to answer. Only its first forecast is judged. */
+const firstForecastOn = async (host: Host): Promise<Overview> => {
+  const end = Date.now() + longestMs;
+  for (;;) {
+    const overview = await overviewOn(host);
+    if (overview.survives !== undefined || Date.now() > end) return overview;
+    await sleep(1_000);
+  }
+};
+
 /** Prints and returns whether status says that a failover would follow the loss of the primary; undefined if it does not know. */
 const forecastOf = async (primary: Host, trouble: Fault | undefined): Promise<boolean | undefined> => {
-  const { stdout } = await agent(primary, 'status', '--format', 'json');
-  const overview: Overview = JSON.parse(stdout).cluster;
+  const overview = await (trouble?.isApplication ? firstForecastOn : overviewOn)(primary);
   const wrong = forecastFault(overview, trouble);
   if (wrong !== undefined) throw new Error(wrong);
   const { survives, failsOver, sentence } = overview;
