@@ -31,6 +31,8 @@ interface Cluster {
   readonly voters: readonly OtherVoter[];
   /** The accounts with which members replicate. */
   readonly users: readonly string[];
+  /** The primary's own address. */
+  readonly address: string;
 }
 
 /** At least and at most so many of the acknowledging senders are the voters', and which senders may be somebody else's. */
@@ -74,11 +76,21 @@ export const outsideAcknowledger = (
   if (senders.acknowledging <= most) return unchanged;
   const names = [...new Set(others.map(({ user, address }) => `${user}@${address}`))].toSorted();
   const addresses = [...new Set(others.map(({ address }) => address))].toSorted();
+  const ofMembers = [
+    cluster.address,
+    'localhost',
+    '127.0.0.1',
+    ...cluster.voters.map(({ address }) => address),
+  ];
+  // There the client would reach the member's own server.
+  const remedy = addresses.some((address) => ofMembers.includes(address))
+    ? "ss -tnp state established # lists the programs; turn semi-sync off in the one that reads the binary log beside the member's own server"
+    : `${dialect} -e ${shellWord(leaving[dialect])} # or turn semi-sync off in the program that reads the binary log`;
   return [
     {
       name,
       because: `a replica that is no voter acknowledges its commits (${names.length > 1 ? 'one of ' : ''}${someNames(names)})`,
-      remedy: `${dialect} -e ${shellWord(leaving[dialect])} # or turn semi-sync off in the program that reads the binary log`,
+      remedy,
       where: someNames(addresses),
     },
   ];

@@ -68,6 +68,7 @@ export const mysqlPremises: PremiseWatch<MysqlOptions, Observed, Answers> = {
     const cluster = {
       voters: otherVoters(service, facts, part.claim),
       users: replicationUsers(facts, server),
+      address: lastKnown(facts.identity)?.value.address ?? '',
     };
     const outsider = outsideAcknowledger(answers.senders, cluster, dialect, part.before);
     return {

@@ -26,7 +26,8 @@ interface Server {
   readonly start: string;
 }
 
-const variablesQuestion = `SHOW GLOBAL VARIABLES WHERE variable_name IN ('${watchedVariables.join("', '")}')`;
+const questionFor = (variables: readonly string[]): string =>
+  `SHOW GLOBAL VARIABLES WHERE variable_name IN ('${variables.join("', '")}')`;
 
 const sendersQuestion = `SELECT id, user, address FROM ${processlistByAddress} WHERE command LIKE 'Binlog Dump%'`;
 
@@ -36,8 +37,14 @@ const countQuestion =
 /** A sender is listed before it is counted, and until after that. So the two lists have all that were counted. */
 const senderQuestions = [sendersQuestion, countQuestion, sendersQuestion];
 
-/** Their answers change when a premise of the primary breaks. The list of senders costs more with each client, and is left out. */
-export const briefQuestions = [variablesQuestion, countQuestion];
+/**
+ * Their answers change when a premise of the primary breaks, or its transactions are made read-only. The list of senders costs
+ * more with each client, and is left out.
+ */
+export const briefQuestions = [
+  questionFor([...watchedVariables, 'tx_read_only', 'transaction_read_only']),
+  countQuestion,
+];
 
 const sendersIn = ([before = [], counts = [], after = []]: readonly (readonly Row[])[]): Senders => ({
   all: [...new Map([...before, ...after].map((row) => [number(row, 'id'), row])).values()].map((row) => ({
@@ -76,7 +83,7 @@ const readLogFilters = async (sql: Sql, { dialect, socket, version, start }: Ser
 export const readPremises = async (sql: Sql, server: Server, ctx: CallContext): Promise<Answers> => {
   const { dialect, socket, readOnly } = server;
   const questions = [
-    variablesQuestion,
+    questionFor(watchedVariables),
     describeText(dialect.replicationQuery),
     ...(readOnly ? [] : senderQuestions),
   ];

@@ -4,27 +4,36 @@ import { mostNamed, someNames } from '../../../lib/some-names.ts';
 import type { BrokenPremise } from '../../../model/premise.ts';
 import type { Voter } from '../../../model/roles.ts';
 import { standbyName } from '../cluster/connection.ts';
+import { replicator } from '../cluster/places.ts';
 import { commandIn, sqlName } from '../forecast/cures.ts';
 import type { Answers } from './observe.ts';
 
+type Standby = Answers['standbys'][number];
+
 /** Only a voter's name is admitted, so such a standby was made from a member, with its `primary_conninfo`. */
 export const outsideStandbys = (
-  { standbys }: Answers,
+  { standbys }: Pick<Answers, 'standbys'>,
   voters: readonly Voter[],
 ): readonly BrokenPremise[] => {
-  const isVoter = ({ name, address }: Answers['standbys'][number]): boolean =>
+  const isAtVoter = ({ name, address }: Standby): boolean =>
     voters.some((voter) => standbyName(voter.instance) === name.toLowerCase() && voter.address === address);
   // If no voter is seen at its address, the network may translate them. Then only a name from two places shows it.
-  const isShared = (one: Answers['standbys'][number]): boolean =>
-    standbys.some(({ name, address }) => name === one.name && address !== one.address);
-  const others = standbys.filter((one) => (standbys.some(isVoter) ? !isVoter(one) : isShared(one)));
+  const isShared = (one: Standby): boolean =>
+    standbys.some(
+      ({ name, role, address }) =>
+        role === replicator && name.toLowerCase() === one.name.toLowerCase() && address !== one.address,
+    );
+  const others = standbys.filter(
+    (one) => one.role !== replicator || (standbys.some(isAtVoter) ? !isAtVoter(one) : isShared(one)),
+  );
   if (others.length === 0) return [];
+  const names = [...new Set(others.map(({ role, address }) => `${role} at ${address ?? 'the socket'}`))];
   const addresses = [...new Set(others.map(({ address }) => address ?? 'this host'))];
   return [
     {
       name: 'outside-acknowledger',
-      because: `a standby that is no voter acknowledges its commits under a voter's name (${someNames(addresses)})`,
-      remedy: 'give that standby an application_name of its own in primary_conninfo, and reload it',
+      because: `a standby that is no voter acknowledges its commits under a voter's name (${someNames(names)})`,
+      remedy: 'give that standby or program an application_name of its own, and have it connect again',
       where: someNames(addresses),
     },
   ];

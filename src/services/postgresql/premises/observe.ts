@@ -9,7 +9,11 @@ import { hidingSettings } from './settings.ts';
 
 interface Catalog {
   /** The receivers that `synchronous_standby_names` admits. */
-  readonly standbys: readonly { readonly name: string; readonly address: string | null }[];
+  readonly standbys: readonly {
+    readonly name: string;
+    readonly role: string;
+    readonly address: string | null;
+  }[];
   /** Null stands for all roles, or all databases. */
   readonly lowered: readonly { readonly role: string | null; readonly database: string | null }[];
   readonly subscriptions: readonly { readonly name: string; readonly database: string }[];
@@ -32,8 +36,8 @@ export interface Answers extends Catalog {
 const waits = "'^(on|true|yes|1|remote_apply)$'";
 
 const catalogQuery = `SELECT json_build_object(
-  'standbys', ARRAY(SELECT json_build_object('name', application_name, 'address', host(client_addr))
-    FROM pg_stat_replication WHERE sync_priority > 0 ORDER BY application_name, client_addr),
+  'standbys', ARRAY(SELECT json_build_object('name', application_name, 'role', usename, 'address', host(client_addr))
+    FROM pg_stat_replication WHERE sync_priority > 0 ORDER BY application_name, client_addr, usename),
   'lowered', ARRAY(SELECT json_build_object('role', rolname, 'database', datname)
     FROM pg_db_role_setting LEFT JOIN pg_roles r ON r.oid = setrole LEFT JOIN pg_database d ON d.oid = setdatabase,
       unnest(setconfig) AS line
@@ -51,8 +55,13 @@ const unloggedQuery = `WITH unlogged AS (SELECT format('%I.%I', nspname, relname
 
 const catalogOnly = 'SET search_path = pg_catalog, pg_temp';
 
-/** Their answers change when a premise of the primary breaks, but for a new unlogged table. */
-export const briefQuestions = [catalogOnly, catalogQuery];
+/** Their answers change when a premise of the primary breaks, or a role or database is made read-only. They miss a new unlogged table. */
+export const briefQuestions = [
+  catalogOnly,
+  catalogQuery,
+  `SELECT setdatabase, setrole, line FROM pg_db_role_setting, unnest(setconfig) AS line
+    WHERE line ~ '^default_transaction_read_only=' ORDER BY 1, 2`,
+];
 
 const ask = async <T>(
   sql: Sql,

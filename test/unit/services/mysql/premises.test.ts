@@ -21,11 +21,27 @@ describe('an outside acknowledger', () => {
       { address: '10.0.0.2', ...answering },
       { address: '10.0.0.3', ...ofThird },
     ];
-    const [first] = outsideAcknowledger({ all, acknowledging }, { voters, users: ['repl'] }, 'mariadb', [
-      earlier,
-    ]);
+    const [first] = outsideAcknowledger(
+      { all, acknowledging },
+      { voters, users: ['repl'], address: '10.0.0.1' },
+      'mariadb',
+      [earlier],
+    );
     return first === earlier ? 'unchanged' : first?.where;
   };
+
+  it.each([
+    ['10.0.0.9', /^mariadb -e/],
+    ['10.0.0.2', /^ss -tnp/],
+    ['10.0.0.1', /^ss -tnp/],
+  ])("prints no statement for %s that would reach a member's server", (address, remedy) => {
+    const all = [
+      { user: 'repl', address: '10.0.0.2' },
+      { user: 'cdc', address },
+    ];
+    const cluster = { voters: [{ address: '10.0.0.2', ...answering }], users: ['repl'], address: '10.0.0.1' };
+    expect(outsideAcknowledger({ all, acknowledging: 2 }, cluster, 'mariadb', [])[0]?.remedy).toMatch(remedy);
+  });
 
   it.each([
     ['the voters alone', [second, third], 2, answering, undefined],
