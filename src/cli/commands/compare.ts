@@ -16,6 +16,7 @@ import { exitCodes, OperatorError, WrongHost, withoutCluster } from '../../model
 import type { OverviewMember, OverviewReport } from '../../model/overview.ts';
 import { UsageError } from '../../model/usage-error.ts';
 import { type Command, type CommandContext, emit, flag, optionFlag } from '../command.ts';
+import type { Where } from '../remote/ask.ts';
 import type { Captured } from '../remote/carry.ts';
 import { needDaemon, tryDaemon } from './daemon-client.ts';
 import { refuseOnPostgresql } from './mysql-only.ts';
@@ -39,8 +40,15 @@ const clusterOf = async (ctx: CommandContext) => {
   return { epoch, primary, primaryAddress: primary.address, self, replicas, isStandby: source !== undefined };
 };
 
-const askHost = async (ctx: CommandContext, host: string, words: readonly string[]): Promise<Captured> =>
-  (await import('../remote/ask.ts')).askMember(ctx, ['compare', ...words], { host });
+const askHost = async (ctx: CommandContext, where: Where, words: readonly string[]): Promise<Captured> =>
+  (await import('../remote/ask.ts')).askMember(ctx, ['compare', ...words], where);
+
+/** A replica's lines of progress begin with its name. Its failure is part of the report. */
+const relayProgress =
+  (ctx: CommandContext, { name }: OverviewMember) =>
+  (text: string): void => {
+    for (const line of text.split('\n')) if (line.startsWith(`${name}: `)) ctx.stderr.write(`${line}\n`);
+  };
 
 const failureOf = ({ code, stderr }: Captured): string =>
   code === exitCodes.usage.code
@@ -67,11 +75,11 @@ const compareHere = async (ctx: CommandContext): Promise<CompareReport> => {
     scope: optionFlag(ctx.options, 'outside-innodb') ? 'outside-innodb' : 'all',
     roles: async () => ({ ...(await clusterOf(ctx)), ownAddress: self.address ?? '' }),
     askForGrant: async () => {
-      const answer = await askHost(ctx, 'primary', ['--grant']);
+      const answer = await askHost(ctx, { host: 'primary' }, ['--grant']);
       if (answer.code !== 0)
         throw new Error(`the primary did not grant the right to read: ${failureOf(answer)}`);
     },
-    doing: (line) => void ctx.stderr.write(`${line}\n`),
+    doing: (line) => void ctx.stderr.write(`${self.name}: ${line}\n`),
   });
   await runCycle(ctx);
   return compareReport(primary.name, [resultFor(self, findings)]);
@@ -82,7 +90,8 @@ const askReplica = async (ctx: CommandContext, replica: OverviewMember): Promise
     return { ...resultFor(replica, { equalTables: 0, differences: [], uncompared: [] }), result: 'delayed' };
   const scope = optionFlag(ctx.options, 'outside-innodb') ? ['--outside-innodb'] : [];
   try {
-    const answer = await askHost(ctx, replica.instance, ['--here', ...scope]);
+    const where = { host: replica.instance, onStderr: relayProgress(ctx, replica) };
+    const answer = await askHost(ctx, where, ['--here', ...scope]);
     const report = parseJson(answer.stdout) as Partial<CompareReport> | undefined;
     return report?.replicas?.[0] ?? resultFor(replica, nothingCompared(failureOf(answer)));
   } catch (error) {

@@ -10,13 +10,15 @@ import { type Captured, capturing, carry } from './carry.ts';
 export interface Where {
   readonly group?: string | undefined;
   readonly host?: string | undefined;
+  /** Also gets what the command writes to standard error, as it arrives. */
+  readonly onStderr?: (text: string) => void;
 }
 
 /** Runs `agent ARGV --format json` on a member. Throws an OperatorError if none is reached. */
 export const askMember = async (
   ctx: CommandContext,
   [verb = '', ...rest]: readonly string[],
-  { group = optionText(ctx.options, 'group'), host = optionText(ctx.options, 'host') }: Where = {},
+  { group = optionText(ctx.options, 'group'), host = optionText(ctx.options, 'host'), onStderr }: Where = {},
 ): Promise<Captured> => {
   const { command } = await findEntry(ctx.table, verb).load();
   const reach = command.reach?.(parseOptions(rest, verb, command)) ?? { effect: 'works' };
@@ -25,6 +27,7 @@ export const askMember = async (
   return capturing(
     { ...ctx, options: { ...ctx.options, group, host } },
     async (quiet) => (await carry(quiet, { argv, reach, isBrief: true })) ?? dispatch(here, ctx.table, quiet),
+    onStderr,
   );
 };
 

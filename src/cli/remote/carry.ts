@@ -27,9 +27,15 @@ export interface Captured {
 export const capturing = async (
   ctx: CommandContext,
   run: (quiet: CommandContext) => Promise<number>,
+  onStderr?: (text: string) => void,
 ): Promise<Captured> => {
   const said = { stdout: '', stderr: '' };
-  const sink = (name: keyof typeof said) => ({ write: (text: string) => (said[name] += text) });
+  const sink = (name: keyof typeof said) => ({
+    write: (text: string) => {
+      if (name === 'stderr') onStderr?.(text);
+      said[name] += text;
+    },
+  });
   const code = await run({
     ...ctx,
     stdout: sink('stdout'),

@@ -10,6 +10,8 @@ interface KeyPart {
   /** SQL that gives the value as a number, or in hex. */
   readonly digits: string;
   readonly literalOf: (digits: string) => string;
+  /** For an ENUM: at most so many values, which are numbered from 1. */
+  readonly choices?: number;
 }
 
 export interface Key {
@@ -17,13 +19,14 @@ export interface Key {
   readonly parts: readonly KeyPart[];
 }
 
-/** Undefined for a type whose values cannot be written back exactly. */
+/** Undefined for a type whose values cannot be written back exactly, and for a SET, whose ranges use no index. */
 const partOf = (name: string, definition: Row | undefined): KeyPart | undefined => {
   // In ORDER BY, a bare name would mean an alias of the same name.
   const column = `t.${quoted(name)}`;
   const type = text(definition, 'type');
-  if (/^(\w*int|decimal|year|bit|enum|set)$/.test(type))
-    return { column, digits: `${column} + 0`, literalOf: (digits) => digits };
+  const numbered = { column, digits: `${column} + 0`, literalOf: (digits: string) => digits };
+  if (type === 'enum') return { ...numbered, choices: text(definition, 'whole').split("','").length };
+  if (/^(\w*int|decimal|year|bit)$/.test(type)) return numbered;
   if (/^(var)?binary$/.test(type))
     return { column, digits: `HEX(${column})`, literalOf: (hex) => `x'${hex}'` };
   if (/^(var)?char$/.test(type))
@@ -39,8 +42,8 @@ const partOf = (name: string, definition: Row | undefined): KeyPart | undefined 
 
 /** The primary key, or else a unique one without NULL. Undefined if none keeps whole values in ascending order. */
 export const keyOf = async ({ read }: Side, table: TableName): Promise<Key | undefined> => {
-  const columns = await read(`SELECT column_name AS name, data_type AS type, character_set_name AS charset
-    FROM information_schema.columns WHERE ${isOf(table)}`);
+  const columns = await read(`SELECT column_name AS name, data_type AS type, column_type AS whole,
+      character_set_name AS charset FROM information_schema.columns WHERE ${isOf(table)}`);
   const rows = await read(`SELECT index_name AS of_index, column_name AS name,
       nullable = '' AND sub_part IS NULL AND index_type = 'BTREE' AND collation = 'A' AS is_ordered
     FROM information_schema.statistics WHERE ${isOf(table)} AND non_unique = 0
@@ -60,10 +63,21 @@ export const idOf = ({ parts }: Key): string =>
 
 export const orderOf = ({ parts }: Key): string => parts.map(({ column }) => column).join(', ');
 
+type Operator = '<' | '=' | '>';
+
+/** The servers use an index on an ENUM only for equality, so its values are listed. A value that was invalid has the number 0. */
+const term = ({ column, literalOf, choices }: KeyPart, operator: Operator, digits: string): string => {
+  if (choices === undefined || operator === '=') return `${column} ${operator} ${literalOf(digits)}`;
+  const numbers = Array.from({ length: choices + 1 }, (_, n) => n).filter((n) =>
+    operator === '<' ? n < Number(digits) : n > Number(digits),
+  );
+  return numbers.length === 0 ? 'FALSE' : `${column} IN (${numbers.join()})`;
+};
+
 /** One comparison for each part of the key. */
-const compared = ({ parts }: Key, id: string, operator: (part: number) => string): readonly string[] => {
+const compared = ({ parts }: Key, id: string, operator: (part: number) => Operator): readonly string[] => {
   const values = id.split(',');
-  return parts.map(({ column, literalOf }, n) => `${column} ${operator(n)} ${literalOf(values[n] ?? '')}`);
+  return parts.map((part, n) => term(part, operator(n), values[n] ?? ''));
 };
 
 export const isRow = (key: Key, id: string): string => `(${compared(key, id, () => '=').join(' AND ')})`;

@@ -12,6 +12,8 @@ export interface Pair {
   readonly signal: AbortSignal;
   /** How long the replica may take to apply what the primary has, ms. */
   readonly catchUpMs: number;
+  /** Is told of about so many more rows that have been read. */
+  readonly onRead: (rows: number) => void;
 }
 
 /** Reads both at the same time. Both readings have ended when it rejects, so the sessions are free again. */

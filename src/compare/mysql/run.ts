@@ -18,7 +18,7 @@ import { readOwnCertificate } from '../../tls/member-files.ts';
 import { nothingCompared } from '../report.ts';
 import { withRun } from '../status.ts';
 import { ensureAccess } from './access.ts';
-import { compareServers } from './servers.ts';
+import { compareServers, type Progress } from './servers.ts';
 import { applierDifferences } from './stopped.ts';
 
 /** Who is who, as the daemon sees it. */
@@ -37,6 +37,17 @@ export interface Order extends BackupOptions {
 }
 
 const catchUpMs = 60_000;
+const progressMs = 10_000;
+
+const reporting = (doing: Order['doing']) => {
+  let due = performance.now() + progressMs;
+  return ({ table, place, tables, rows }: Progress): void => {
+    if (performance.now() < due) return;
+    due = performance.now() + progressMs;
+    const read = rows === 0 ? '' : `, about ${rows.toLocaleString('en-US')} rows read`;
+    doing(`table ${place} of ${tables}, ${table.replaceAll(/\p{Cc}/gu, '?')}${read}`);
+  };
+};
 
 const openHost = async ({ paths, env, signal }: Order) => {
   const { adapters, agent } = await openAgent({ paths, env });
@@ -97,7 +108,15 @@ const compareWithPrimary = async (order: Order, host: Host): Promise<Outcome> =>
     return { epoch, primaryAt, findings: { ...nothingCompared('its replication has stopped'), differences } };
   }
   await ensureAccess([primary, replica], askForGrant, signal);
-  const findings = await compareServers({ dialect, primary, replica, scope, signal, catchUpMs });
+  const findings = await compareServers({
+    dialect,
+    primary,
+    replica,
+    scope,
+    signal,
+    catchUpMs,
+    onProgress: reporting(order.doing),
+  });
   // A replica that follows another server is ahead of the one that it was compared with.
   const hasMoved =
     (await host.replication())?.host !== primaryAddress || (await order.roles()).epoch !== epoch;

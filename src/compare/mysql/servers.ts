@@ -11,6 +11,15 @@ import { type Differing, idsThatDiffer, settle, type Values } from './settle.ts'
 import { type Side, withSide } from './side.ts';
 import { compareTable } from './table.ts';
 
+export interface Progress {
+  readonly table: string;
+  /** Its place among the tables, from 1. */
+  readonly place: number;
+  readonly tables: number;
+  /** About so many of its rows have been read. */
+  readonly rows: number;
+}
+
 export interface Servers {
   readonly dialect: DialectName;
   readonly primary: SqlEndpoint;
@@ -18,6 +27,7 @@ export interface Servers {
   readonly scope: Scope;
   readonly signal: AbortSignal;
   readonly catchUpMs: number;
+  readonly onProgress?: (progress: Progress) => void;
 }
 
 interface Tally {
@@ -70,35 +80,47 @@ const caughtUp = async (pair: Pair): Promise<void> => {
   await poll({ everyMs: 50, signal: pair.signal }, async () => (await hasArrived()) || again);
 };
 
-const compareNew = async (pair: Pair, scope: Scope, done: Set<string>, tally: Tally): Promise<void> => {
+const compareNew = async (
+  pair: Pair,
+  { scope, onProgress }: Servers,
+  done: Set<string>,
+  tally: Tally,
+): Promise<void> => {
   await caughtUp(pair);
-  for (const table of await compareCatalogs(pair, done, tally)) {
-    if (scope === 'outside-innodb' && isTransactional(table)) continue;
-    const result = await compareTable(pair, table);
+  const listed = await compareCatalogs(pair, done, tally);
+  const tables = listed.filter((table) => scope === 'all' || !isTransactional(table));
+  for (const [index, table] of tables.entries()) {
     const { name } = table;
+    let rows = 0;
+    const onRead = (more: number): void => {
+      rows += more;
+      onProgress?.({ table: name, place: index + 1, tables: tables.length, rows });
+    };
+    onRead(0);
+    const result = await compareTable({ ...pair, onRead }, table);
     if (result.kind === 'equal') tally.equalTables += 1;
     else if (result.kind !== 'uncompared') tally.differences.push({ name, ...result });
     else tally.uncompared.push({ name, because: result.because, isTransactional: isTransactional(table) });
   }
 };
 
-const compareAll = async (pair: Pair, scope: Scope, tally: Tally): Promise<void> => {
+const compareAll = async (pair: Pair, servers: Servers, tally: Tally): Promise<void> => {
   const done = new Set<string>();
-  await compareNew(pair, scope, done, tally);
+  await compareNew(pair, servers, done, tally);
   // A table may have been renamed before its turn.
-  await compareNew(pair, scope, done, tally);
+  await compareNew(pair, servers, done, tally);
   // A change that hid a difference from the search has stopped the applier by now.
   await caughtUp(pair);
 };
 
 /** Rejects only if it is aborted. What was found before a failure is part of the result. */
 export const compareServers = async (servers: Servers): Promise<Findings> => {
-  const { dialect, scope, signal, catchUpMs } = servers;
+  const { dialect, signal, catchUpMs } = servers;
   const tally: Tally = { equalTables: 0, differences: [], uncompared: [] };
   try {
     await withSide('primary', servers.primary, signal, (primary) =>
       withSide('replica', servers.replica, signal, (replica) =>
-        compareAll({ dialect, primary, replica, signal, catchUpMs }, scope, tally),
+        compareAll({ dialect, primary, replica, signal, catchUpMs, onRead: () => undefined }, servers, tally),
       ),
     );
     return tally;

@@ -17,8 +17,11 @@ export interface Search {
 export const valuesOf = (rows: readonly Row[]): Values =>
   new Map(rows.map((row) => [text(row, 'id'), text(row, 'value')]));
 
-/** The rows in one range. Their number follows the time that a range takes, in ms. */
-const chunk = { first: 100, least: 10, most: 20_000, ms: 50 };
+/**
+ * The rows in one range. Their number follows the time that a range takes, in ms. It may take `seeks` times as long as finding
+ * its end did, because a shorter range would not save that time.
+ */
+const chunk = { first: 100, least: 10, most: 20_000, ms: 50, seeks: 3 };
 
 /** A row's value is its hash. */
 export const searchByKey = (pair: Pair, table: TableName, key: Key, hash: string): Search => {
@@ -26,10 +29,13 @@ export const searchByKey = (pair: Pair, table: TableName, key: Key, hash: string
   const inOrder = (range: Range): string =>
     `FROM ${source} WHERE ${isWithin(key, range)} ORDER BY ${orderOf(key)}`;
 
+  let seekMs = 0;
   const nextRange = async ({ read }: Side, after: string | undefined, rows: number): Promise<Range> => {
+    const began = performance.now();
     const [last] = await read(
       `SELECT ${idOf(key)} AS id ${inOrder({ after, upTo: undefined })} LIMIT 1 OFFSET ${rows - 1}`,
     );
+    seekMs = performance.now() - began;
     return { after, upTo: last && text(last, 'id') };
   };
 
@@ -66,7 +72,9 @@ export const searchByKey = (pair: Pair, table: TableName, key: Key, hash: string
       shortened = 0;
       yield found;
       if (range.upTo === undefined) return undefined;
-      rows = Math.round(Math.max(chunk.least, Math.min(chunk.most, 2 * rows, (rows * chunk.ms) / tookMs)));
+      pair.onRead(rows);
+      const allowedMs = Math.max(chunk.ms, chunk.seeks * seekMs);
+      rows = Math.round(Math.max(chunk.least, Math.min(chunk.most, 2 * rows, (rows * allowedMs) / tookMs)));
       // Clients get the processor, and a table outside InnoDB, for a third of the time.
       await sleep(tookMs / 2, undefined, { signal: pair.signal });
       range = await nextRange(pair.primary, range.upTo, rows);

@@ -173,6 +173,39 @@ describe.each([
     );
   });
 
+  it('reads each row of a key with an ENUM only a few times, and misses none with an invalid value', async () => {
+    const { primary, replica } = pair;
+    const rows = 20_000;
+    await fill(
+      "SET SESSION sql_mode = ''",
+      "CREATE TABLE first (e ENUM('z', 'a'',''b', 'm'), n INT, v INT, PRIMARY KEY (e, n))",
+      `INSERT INTO first SELECT n % 4, n, 0 FROM ${numbers(rows)}`,
+      "CREATE TABLE middle (tenant INT, e ENUM('z', 'a', 'm'), n INT, v INT, PRIMARY KEY (tenant, e, n))",
+      'INSERT INTO middle SELECT n % 3, e + 0, n, 0 FROM first',
+      "CREATE TABLE flags (s SET('z', 'a'), n INT, v INT, PRIMARY KEY (s, n))",
+      'INSERT INTO flags SELECT e + 0, n, 0 FROM first',
+    );
+    const rowsRead = async (): Promise<number> =>
+      withSession({ socket: primary.socket }, signal, async ({ ask }) =>
+        (await ask("SHOW GLOBAL STATUS LIKE 'Handler_read%next'")).reduce(
+          (sum, row) => sum + Number(row['Value']),
+          0,
+        ),
+      );
+    const before = await rowsRead();
+    const seen = new Set<string>();
+    const equal = await compare({ onProgress: ({ table, place }) => seen.add(`${place} ${table}`) });
+    expect(equal).toMatchObject({ differences: [], uncompared: [], equalTables: 3 });
+    expect((await rowsRead()) - before).toBeLessThan(3 * 5 * rows);
+    expect([...seen]).toEqual(['1 shop.first', '2 shop.flags', '3 shop.middle']);
+    const tables = ['first', 'flags', 'middle'];
+    const changes = tables.map((name) => `UPDATE shop.${name} SET v = 1 WHERE n % 1000 < 4`);
+    await replica.run(unlogged, ...changes);
+    expect(found(await compare())).toEqual(
+      Object.fromEntries(tables.map((name) => [`shop.${name}`, '80 rows are different'])),
+    );
+  });
+
   it('names what one side lacks, other definitions, and rows without a key or outside InnoDB', async () => {
     const { primary, replica } = pair;
     await fill(
