@@ -95,7 +95,7 @@ export interface Problem {
 
 /** A risk that changes neither the outcome nor an exit code. */
 export interface Warning extends Pick<Problem, 'instance' | 'because' | 'remedy'> {
-  readonly kind: 'zones' | 'notice' | 'retained' | 'configuration' | 'limits' | 'security';
+  readonly kind: 'zones' | 'notice' | 'retained' | 'configuration' | 'limits' | 'security' | 'loss';
 }
 
 /** A premise of lossless failover that does not hold. */
@@ -172,6 +172,8 @@ export interface Overview {
   readonly failsOver?: true;
   /** Absent if none is broken. */
   readonly brokenPremises?: readonly OverviewPremise[];
+  /** The instances whose data `agent compare` has found to differ from the primary's. */
+  readonly differing?: readonly string[];
   /** Absent if the zones are not known, and for a single server. */
   readonly zones?: OverviewZones;
   readonly warnings?: readonly Warning[];

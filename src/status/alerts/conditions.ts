@@ -37,6 +37,7 @@ export interface Condition extends Pick<Alert, 'key' | 'summary' | 'remedy' | 's
     | 'quorum'
     | 'redundancy'
     | 'durability'
+    | 'difference'
     | 'source'
     | 'backup'
     | 'configuration'
@@ -56,6 +57,7 @@ export const clusterKinds: readonly string[] = [
   'down',
   'redundancy',
   'durability',
+  'difference',
   'configuration',
 ];
 
@@ -181,6 +183,9 @@ const availability = (view: HostView): readonly Condition[] => {
   const isAtRisk = outcome === 'degraded' && survives !== undefined ? !survives : undefined;
   const failing = overview.services?.filter(({ health }) => health === 'fail').map(({ name }) => name) ?? [];
   const remedy = 'agent status';
+  const broken = new Set(
+    overview.brokenPremises?.filter(({ accepted }) => !accepted).map(({ name }) => name),
+  );
   return [
     {
       key: 'down',
@@ -205,9 +210,29 @@ const availability = (view: HostView): readonly Condition[] => {
       key: 'redundancy',
       kind: 'redundancy',
       severity: 'warning',
-      summary: `The cluster would not survive the loss of ${overview.writerless ? 'a host' : 'its primary'}.`,
+      summary: overview.failsOver
+        ? `The loss of the primary could lose acknowledged commits: a premise is broken (${[...broken].join(', ')}).`
+        : `The cluster would not survive the loss of ${overview.writerless ? 'a host' : 'its primary'}.`,
       remedy,
       holds: isRedundant && outcome !== 'pass' && isAtRisk,
+    },
+  ];
+};
+
+/** Nobody watches a scheduled comparison. */
+const differences = (view: HostView): readonly Condition[] => {
+  const { differing } = view.overview;
+  if (differing === undefined) return [];
+  const names = differing.map((instance) => nameOf(view, instance)).join(', ');
+  const summary = `A comparison has found that the data of ${names} differs from the primary's.`;
+  return [
+    {
+      key: 'difference',
+      kind: 'difference',
+      severity: 'warning',
+      summary,
+      remedy: 'agent status',
+      holds: true,
     },
   ];
 };
@@ -329,6 +354,7 @@ export const conditionsOf = (view: HostView): readonly Condition[] => [
   ...failover(view),
   ...losses(view),
   ...availability(view),
+  ...differences(view),
   ...configuration(view),
   ...(view.verdicts ?? []).flatMap((verdict) => ofVerdict(view, verdict)),
 ];

@@ -20,6 +20,7 @@ export interface ComparisonEvaluation {
   readonly problems: readonly Finding[];
   readonly warnings: readonly Warning[];
   readonly remarks: readonly string[];
+  readonly differing: readonly string[];
 }
 
 const rebuild = 'agent rebuild --yes';
@@ -124,6 +125,9 @@ export const evaluateComparisons = (
         : findings.map(({ because, remedy }): Warning => ({ kind: 'limits', because, remedy }))),
       ...replicas.flatMap(incomplete),
     ],
+    differing: members
+      .filter(({ report }) => report.differingTables.length > 0)
+      .map(({ host }) => host.member.id),
     remarks: equalRemarks(replicas, facts.at.wall),
   };
 };

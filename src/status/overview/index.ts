@@ -301,6 +301,7 @@ export const overviewOf = (input: OverviewInput): Overview => {
     ...(survives === undefined ? {} : { survives }),
     ...(failsOver && { failsOver }),
     ...(brokenPremises.length > 0 && { brokenPremises }),
+    ...(evaluation.differing && { differing: evaluation.differing }),
     ...zonesOf(evaluation.zoneRisks, survives, problems.length === 0),
     ...(warnings.length === 0 ? {} : { warnings }),
     ...(durability && { durability }),

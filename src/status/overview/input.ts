@@ -75,6 +75,7 @@ export interface ClusterEvaluation
     | 'survives'
     | 'failsOver'
     | 'brokenPremises'
+    | 'differing'
     | 'moving'
     | 'writerless'
     | 'durability'

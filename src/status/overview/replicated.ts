@@ -21,6 +21,7 @@ import { replacingText, silenceText } from './lost-primary.ts';
 import { pendingSwitchoverText } from './pending-switchover.ts';
 import { evaluatePremises, type PremisesEvaluation } from './premises.ts';
 import { asReader } from './readers.ts';
+import { recentLosses } from './recent-losses.ts';
 import { coveredChecks, primaryOf, replicaOf, type Server } from './servers.ts';
 import { followingText, sourceOf, sourceRemarks, standbyOf } from './source.ts';
 import { type Survival, survivalOf, survivalProblems, survivalText } from './survival.ts';
@@ -311,7 +312,13 @@ export const evaluateReplicated = (
       ...(premises?.problems ?? []),
     ],
     ...(premises && { brokenPremises: premises.broken }),
-    warnings: [...(premises?.warnings ?? []), ...settingWarnings(placed, service), ...compared.warnings],
+    ...(compared.differing.length > 0 && { differing: compared.differing }),
+    warnings: [
+      ...(record ? recentLosses(record, hosts, input.facts.at.wall) : []),
+      ...(premises?.warnings ?? []),
+      ...settingWarnings(placed, service),
+      ...compared.warnings,
+    ],
     covers: coveredChecks.map((check) => `${service}/${check}`),
   };
 };

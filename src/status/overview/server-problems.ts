@@ -112,7 +112,7 @@ export const filling = (host: Host, service: string): ServerProblem | undefined 
       'rejoining',
       passive !== undefined
         ? 'it undoes the transactions of the former primary that no voter acknowledged, then replicates'
-        : 'this former primary is rejoining: it undoes the transactions that no replica acknowledged, then replicates',
+        : 'this former primary is rejoining: it undoes the transactions that the new primary lacks, then replicates',
     );
   if (rebuilds) return problem('rebuilding', 'it is being rebuilt');
   return lacksData(publishedByHost(host, service)) ? problem('joining', 'it waits for its data') : undefined;

@@ -33,6 +33,11 @@ it('a healthy cluster has no condition, and one that takes no writes or cannot f
   });
 });
 
+it('a difference that a comparison has found is worth an alert', () => {
+  const overview = overviewIn({ hosts: { 'i-3': { server: { differingTables: ['crm.leads'] } } } });
+  expect(holding({ overview })).toEqual(['difference warning']);
+});
+
 it('a cluster that forms is not down, and a single server has no redundancy to lose', () => {
   const overview = overviewIn();
   const forming = { served: false, overview: { ...overview, outcome: 'fail' } } as const;

@@ -1,7 +1,8 @@
 /** Status withdraws its promise while a premise is broken, and changes the exit code of a new cluster only. */
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { JsonObject } from '../../../../src/model/json.ts';
 import { known } from '../../../../src/model/reading.ts';
+import type { RoleRecord } from '../../../../src/model/roles.ts';
 import { failoverVerdict } from '../../../../src/status/overview/health.ts';
 import * as by from '../../../support/builders/mysql.ts';
 import { overviewIn, recordIn } from '../../../support/overview/states.ts';
@@ -64,5 +65,41 @@ it("counts one replica's filter, but a difference only if no equal replica is le
   expect(seenBySecond({ 'i-2': differing, 'i-3': differing })).toMatchObject({
     survives: false,
     failsOver: true,
+  });
+});
+
+describe('after a failover with a broken premise', () => {
+  const saved = '/var/lib/hostkeel/unacknowledged/one.sql';
+  const warningsAfter = (hours: number, premise: JsonObject | undefined) => {
+    const at = new Date(by.now.wall - hours * 3_600_000).toISOString();
+    const all = premise === undefined ? [] : [{ instance: 'i-2', ...premise }];
+    const record = {
+      ...recordIn(),
+      writers: [by.writerEntry(1, 'i-2'), by.writerEntry(2, 'i-1')],
+      opened: [
+        by.openedEntry(1),
+        { ...by.openedEntry(2), at, handover: { kind: 'complete', by: 'replicas', broken: all } },
+      ],
+      returned: [{ v: 1, epoch: 2, lacks: '0-1-109', saved, at }],
+    } as unknown as RoleRecord;
+    return (overviewIn({ facts: { roles: known(record, by.now) } }).warnings ?? []).filter(
+      ({ kind }) => kind === 'loss',
+    );
+  };
+
+  it('warns that commits may be lost, and says where they are saved', () => {
+    expect(warningsAfter(2, broken('outside-acknowledger'))).toEqual([
+      {
+        kind: 'loss',
+        because: 'after the failover to orders-1 2h ago, acknowledged commits may be lost, such as 0-1-109',
+        remedy: `agent failovers # they are saved on orders-2 in ${saved}`,
+      },
+    ]);
+  });
+
+  it('is silent after a day, if the loss is waived, and if every premise held', () => {
+    expect(warningsAfter(25, broken('outside-acknowledger'))).toEqual([]);
+    expect(warningsAfter(2, broken('outside-acknowledger', { waived: true }))).toEqual([]);
+    expect(warningsAfter(2, undefined)).toEqual([]);
   });
 });
