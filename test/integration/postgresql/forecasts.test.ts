@@ -88,6 +88,21 @@ describe('default_transaction_read_only', () => {
     expect(await forecastsOf('write-settings')).toEqual([]);
   });
 
+  it.each(['', `IN DATABASE ${identifier(database)}`])(
+    "of the database's owner %s warns until the remedy is typed",
+    async (scope) => {
+      await admin(
+        `ALTER DATABASE ${identifier(database)} OWNER TO app; ALTER ROLE app ${scope} SET default_transaction_read_only = on`,
+      );
+      await expect(write()).rejects.toThrow('read-only transaction');
+      const [forecast] = (await forecastsOf('write-settings')) ?? [];
+      expect(forecast?.because).toContain('some clients cannot write');
+      await type(forecast?.remedy);
+      await write();
+      expect(await forecastsOf('write-settings')).toEqual([]);
+    },
+  );
+
   it('is no finding in an archive beside the application, nor in a file that is not loaded', async () => {
     await admin(`CREATE DATABASE archive; ALTER DATABASE archive SET default_transaction_read_only = on;
       ALTER SYSTEM SET default_transaction_read_only = on`);

@@ -17,6 +17,7 @@ const sound: Outlook = {
     source: 'default',
     isAltered: false,
     databases: [{ name: 'shop', isOn: null }],
+    owners: [],
     hasExemptRole: false,
   },
   connections: { used: 5, limit: 100, largest: [] },

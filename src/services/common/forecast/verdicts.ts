@@ -131,10 +131,12 @@ const connectionsCheck = defineCheck(
 /** A replica without a free connection stops no write, so it only warns. */
 export const connectionsVerdict = (
   isWritable: boolean,
-  { used, limit, largest }: Connections,
+  { used: all, limit, largest }: Connections,
   cure: Cure,
   limits: Limits,
 ): CheckVerdict => {
+  // Administrators get in beyond the limit.
+  const used = Math.min(all, limit);
   const share = used / Math.max(1, limit);
   const urgency = urgencyAt(share, limits.connections);
   const culprit = largest

@@ -22,6 +22,10 @@ const readOnly = `(SELECT json_build_object('isOn', setting::bool, 'source', sou
       (SELECT is_on FROM ${readOnlySettings} WHERE setdatabase = d.oid AND setrole = 0) AS "isOn"
     FROM ${databases} AND datallowconn AND NOT datistemplate
     ORDER BY datname = 'postgres' FETCH FIRST 1 ROW WITH TIES`)},
+  'owners', ${list(`SELECT rolname AS name, datname AS database, setdatabase <> 0 AS "isInDatabase"
+    FROM (SELECT DISTINCT ON (d.oid) datname, setdatabase, setrole, is_on FROM ${readOnlySettings}
+      JOIN pg_database d ON datdba = setrole AND setdatabase IN (0, d.oid) ORDER BY d.oid, setdatabase DESC) own
+    JOIN pg_authid a ON a.oid = setrole WHERE is_on AND NOT rolsuper ORDER BY 1, 2`)},
   'hasExemptRole', EXISTS (SELECT FROM ${readOnlySettings} JOIN pg_authid a ON a.oid = setrole WHERE NOT is_on AND NOT rolsuper))
   FROM pg_settings WHERE name = 'default_transaction_read_only')`;
 

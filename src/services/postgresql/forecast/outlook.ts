@@ -48,6 +48,12 @@ export interface Outlook {
     readonly isAltered: boolean;
     /** The databases that applications can use, with their own default. */
     readonly databases: readonly { readonly name: string; readonly isOn: boolean | null }[];
+    /** The roles that have the default on in a database that they own. Other roles may be meant only to read. */
+    readonly owners: readonly {
+      readonly name: string;
+      readonly database: string;
+      readonly isInDatabase: boolean;
+    }[];
     /** An application's role has the default off. */
     readonly hasExemptRole: boolean;
   };

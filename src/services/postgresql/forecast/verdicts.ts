@@ -66,6 +66,27 @@ const refusalsOf = (
   ].map((refusal) => ({ ...refusal, isPartial }));
 };
 
+const ownerRefusals = (
+  { service, configured }: Subject,
+  { readOnly, isWritable, isClosed }: Outlook,
+): readonly Refusal[] =>
+  readOnly.owners
+    .filter(({ database }) => isWritable && !isClosed && configured.includes(database))
+    .map(({ name, database, isInDatabase }) => {
+      const scope = isInDatabase ? ` IN DATABASE ${sqlName(database)}` : '';
+      return {
+        setting: `${setting} is on for the role ${name}, which owns the database ${database}`,
+        command: commandIn(
+          service,
+          'postgres',
+          writing,
+          `ALTER ROLE ${sqlName(name)}${scope} RESET ${setting}`,
+        ),
+        caution: 'clients have to connect again',
+        isPartial: true,
+      };
+    });
+
 const connections = (service: string, outlook: Outlook, limits: Limits): CheckVerdict => {
   const { used, limit } = outlook.connections;
   const [largest] = outlook.connections.largest;
@@ -101,7 +122,7 @@ export const outlookVerdicts = (
     seconds: one.seconds,
   }));
   return [
-    writeSettingsVerdict(isWritable, refusalsOf(subject, outlook)),
+    writeSettingsVerdict(isWritable, [...refusalsOf(subject, outlook), ...ownerRefusals(subject, outlook)]),
     ...(isWritable ? [wraparoundVerdict(service, outlook, limits)] : []),
     transactionsVerdict(
       { open, prepared: isWritable ? prepared : [] },

@@ -90,6 +90,7 @@ describe('a default of read-only', () => {
     source: 'configuration file',
     isAltered: true,
     databases: [{ name: 'shop', isOn: null }],
+    owners: [],
     hasExemptRole: false,
   };
 
