@@ -9,12 +9,13 @@ import type { FenceMark } from '../../model/units.ts';
 
 const pathOf = (runtime: string, unit: string): string => join(runtime, `fenced-${unit}`);
 
-/** Never throws. */
+/** The first mark of a start stays, because a later fence finds the server gone. Never throws. */
 export const markFenced = (
   runtime: string,
   { unit, start }: Pick<Fenceable, 'unit' | 'start'>,
   how: Omit<FenceMark, 'start'>,
 ): void => {
+  if (readFenceMark(runtime, unit)?.start === start) return;
   try {
     writeFileSync(pathOf(runtime, unit), JSON.stringify({ start, ...how }), { mode: 0o600 });
   } catch {

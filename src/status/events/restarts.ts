@@ -32,8 +32,8 @@ const reasonOf = ({ result, isBeforeBoot }: UnitEnd): Reason => {
     : { cause: 'stopped', text: 'it had been stopped in order' };
 };
 
-const fenceReason = ({ by, cause }: FenceMark): Reason => {
-  const ended = by === 'kill' ? 'killed' : 'stopped';
+const fenceReason = ({ cause }: FenceMark, { result }: UnitEnd): Reason => {
+  const ended = result === 'signal' ? 'killed' : 'stopped';
   const reasons: { readonly [K in FenceCause]: Reason } = {
     switchover: { cause: 'switchover', text: `its agent had ${ended} it for a switchover` },
     fence: { cause: 'fence', text: `its agent had ${ended} it to keep it from taking writes` },
@@ -42,9 +42,9 @@ const fenceReason = ({ by, cause }: FenceMark): Reason => {
   return reasons[cause] ?? reasons.fence;
 };
 
-/** A server that was crashing anyway ends with an error, whatever signal it gets. */
+/** A server that was crashing anyway ends with an error, whatever signal it gets. A slow stop can end just before the kill. */
 const isEndedBy = ({ start, by }: FenceMark, { invocation, result }: UnitEnd): boolean =>
-  start === invocation && result === (by === 'kill' ? 'signal' : 'success');
+  start === invocation && (result === 'success' || (by === 'kill' && result === 'signal'));
 
 const explained = (started: string, { cause, text }: Reason, end: UnitEnd): Explained => ({
   summary: `${started}: ${text}`,
@@ -69,7 +69,7 @@ export interface ServiceStart {
 export const serviceStart = ({ unit, loaded, before, end, fence }: ServiceStart): Explained => {
   const started = `${unit.name} started`;
   if (end !== undefined && fence !== undefined && isEndedBy(fence, end))
-    return explained(started, fenceReason(fence), end);
+    return explained(started, fenceReason(fence, end), end);
   // systemd counts its own restarts, and begins again at a start that was asked for.
   const wasAskedFor = unit.restarts === 0 && (end?.result ?? 'success') === 'success';
   if (wasAskedFor && before !== undefined && before.cold !== loaded.cold)

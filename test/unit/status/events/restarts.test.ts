@@ -65,6 +65,7 @@ describe("a server's start", () => {
   it('tells a switchover and a fence from a crash', () => {
     expect(causeAfter('success', planned)).toBe('switchover');
     expect(causeAfter('signal', { start: 'last', by: 'kill', cause: 'unattended' })).toBe('fence');
+    expect(causeAfter('success', { start: 'last', by: 'kill', cause: 'unattended' })).toBe('fence');
     expect(causeAfter('signal')).toBe('crash');
     expect(causeAfter('success', undefined, 'b')).toBe('settings');
   });
