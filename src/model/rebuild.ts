@@ -47,6 +47,8 @@ export interface RebuildPlan {
   readonly from?: Voter;
   /** Set where neither logs nor a backup will do. */
   readonly copy?: RequiredCopy;
+  /** A comparison has found that its data differs from the primary's. */
+  readonly differs?: true;
   /** The transactions that the primary lacks; absent if that cannot be determined. */
   readonly errant?: readonly string[];
   /** When they were first seen, ms since the Unix epoch. */

@@ -1,6 +1,7 @@
 /** `agent switchover [--to HOST] [--dry-run] [--yes] [--timeout DURATION]`: makes another host the primary. */
 
 import { type SwitchoverReport, stepText, switchoverText } from '../../failover/switchover/report.ts';
+import { OperatorError } from '../../model/errors.ts';
 import { type Command, type CommandContext, emit, flag, optionFlag, optionText, valued } from '../command.ts';
 import { withYes } from '../reach.ts';
 import { needDaemon } from './daemon-client.ts';
@@ -100,7 +101,12 @@ export const command: Command = {
       return planExit(ctx, planned.decision, dry);
     }
     ctx.stderr.write(`${switchoverText(planned)}\n`);
-    const report = await watchSwitchover(ctx, planned);
+    // Running it again after an interruption would switch over a second time.
+    const report = await watchSwitchover(ctx, planned).catch((error: unknown) => {
+      if (ctx.signal.aborted)
+        throw new OperatorError('tempfail', 'interrupted; the switchover goes on', 'agent status --watch');
+      throw error;
+    });
     const { exit, text } = endOf(report);
     emit(ctx, report, () => text);
     return exit;

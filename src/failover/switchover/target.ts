@@ -9,6 +9,7 @@ import { lastKnown } from '../../model/reading.ts';
 import type { Voter } from '../../model/roles.ts';
 import type { Objection } from '../../model/switchover.ts';
 import { compareRanks, seriesOf } from '../election/candidates.ts';
+import { whyLastChoice } from '../premises/report.ts';
 import { isLeaving, successorLagSeconds } from '../role/voters.ts';
 import { upgradeStatusReport } from '../upgrade/order.ts';
 import { comparisonRank } from './comparison.ts';
@@ -171,9 +172,19 @@ export const withErrant = (snapshot: SwitchoverSnapshot, voter: Voter): Objectio
   };
 };
 
+/** The agents bar such a voter in Orchestrator, so its promotion rule is not the cause. */
+const barredForData = (snapshot: SwitchoverSnapshot, voter: Voter): Objection | undefined => {
+  const because = whyLastChoice(snapshot.statuses.get(voter.instance), snapshot.service);
+  if (because === undefined || seenAt(snapshot, voter.address)?.barred !== true) return undefined;
+  return {
+    because: `${nameOfVoter(voter)}: ${because}, so Orchestrator promotes it only if no other replica can be`,
+    remedy: 'end that as agent status says, or name another host with --to',
+  };
+};
+
 const objection = (snapshot: SwitchoverSnapshot, voter: Voter): readonly Objection[] => {
-  const errant = withErrant(snapshot, voter);
-  if (errant !== undefined) return [errant];
+  const lasting = withErrant(snapshot, voter) ?? barredForData(snapshot, voter);
+  if (lasting !== undefined) return [lasting];
   const because = against(snapshot, voter);
   const remedy = 'try again when that has passed or is fixed, or name another host with --to';
   return because === undefined ? [] : [{ because: `${nameOfVoter(voter)}: ${because}`, remedy }];

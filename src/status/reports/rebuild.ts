@@ -56,9 +56,11 @@ export interface RebuildShown extends Pick<RebuildReport, 'kept' | 'begun' | 'fo
 
 const nameOf = ({ instance, address }: Voter): string => `${instance} (${address})`;
 
-const lossOf = ({ errant, since, writer, show, datadir }: RebuildPlan): string => {
+const lossOf = ({ errant, differs, since, writer, show, datadir }: RebuildPlan): string => {
   if (errant === undefined)
     return `whether this server has transactions that ${nameOf(writer)} lacks is unknown: one of the two does not answer`;
+  if (errant.length === 0 && differs)
+    return `the rows in which this server differs from ${nameOf(writer)} are replaced, and those that only it has are removed: save what you need of them first`;
   if (errant.length === 0) return `nothing is lost: ${nameOf(writer)} has every transaction of this server`;
   const seen = since === undefined ? '' : `, seen since ${new Date(since).toISOString()}`;
   const hint = show === undefined ? '' : `; look at them first: ${show} ${datadir}/binlog.*[0-9]`;
@@ -80,7 +82,7 @@ const sourceOf = (plan: RebuildPlan, room: RebuildRoom): string => {
   const { from, writer, bytesPerSecond = usualRate } = plan;
   if (from === undefined) return `it fetches everything from the binary logs of ${nameOf(writer)}`;
   const ms = Math.max(1, Math.round((plan.comingBytes ?? newBytes(plan, room)) / bytesPerSecond)) * 1_000;
-  const why = plan.copy === undefined ? '' : ', since the primary may have data that no log has';
+  const why = plan.copy === undefined ? '' : ', since the binary logs could lead to the same fault';
   return `it gets a copy from ${nameOf(from)}${why}: at ${showSize(bytesPerSecond)}/s about ${showDuration(ms)}`;
 };
 

@@ -121,6 +121,7 @@ const planOf = (input: Input, context: RebuildContext, marker: Marker): RebuildP
     writer: primary,
     ...(seed.kind === 'copy' ? { from: seed.from } : {}),
     ...(copy && { copy }),
+    ...(comparisonReport.own(context.facts, context.service).differingTables.length > 0 && { differs: true }),
     ...(typeof comingBytes === 'number' ? { comingBytes } : {}),
     ...errantOf(context),
     ...acknowledgersOf(context),

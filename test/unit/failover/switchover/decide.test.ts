@@ -74,6 +74,10 @@ describe('a target', () => {
     ['Orchestrator does not see it alive', { seen: { 'i-2': { alive: false } } }],
     ['Orchestrator does not see it alive, or has it in downtime', { seen: { 'i-2': { downtimed: true } } }],
     ['its promotion rule is must_not', { seen: { 'i-2': { barred: true } } }],
+    [
+      "its data differs from the primary's in crm.leads",
+      { seen: { 'i-2': { barred: true } }, told: { 'i-2': { server: { differingTables: ['crm.leads'] } } } },
+    ],
     ['its server is writable or unreachable', { told: { 'i-2': { server: { readOnly: false } } } }],
     [
       'it does not replicate from the primary ',

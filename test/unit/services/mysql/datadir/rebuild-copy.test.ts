@@ -6,6 +6,7 @@ import { known } from '../../../../../src/model/reading.ts';
 import { seedFrom } from '../../../../../src/services/mysql/datadir/desired/seed.ts';
 import { decideRebuild, rebuild } from '../../../../../src/services/mysql/datadir/rebuild.ts';
 import type { ReplicationState } from '../../../../../src/services/mysql/observed.ts';
+import { rebuildReport } from '../../../../../src/status/reports/rebuild.ts';
 import * as by from '../../../../support/builders/mysql.ts';
 import { inputOf, replicating, stateWith } from '../../../../support/builders/mysql-stages.ts';
 import { cluster, errant, telling } from '../../../../support/builders/rebuild.ts';
@@ -49,6 +50,13 @@ describe.each([
   ])('from the primary if the other replica %s', (_why, other) => {
     expect(sourceOf(beside(other, more), replication)).toBe('i-1');
   });
+});
+
+it('the plan for a replica that differs does not say that nothing is lost', () => {
+  const { sentences } = rebuildReport(decideRebuild(inputOf(), beside(equal, differing), replica()), {
+    kept: [],
+  });
+  expect(sentences[1]).toContain('those that only it has are removed');
 });
 
 it('one of two replicas that stand still may be rebuilt, from the primary', () => {
