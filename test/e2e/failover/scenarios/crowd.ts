@@ -87,8 +87,11 @@ export const describeCrowd = ({ yaml, connections, ...options }: CrowdScenario):
       await agent(primary, 'once');
       await sql(primary, 'REVOKE pg_use_reserved_connections FROM hostkeel_replication');
       await lost.boot();
+      // It tries pg_rewind thirty times first.
+      await expect
+        .poll(async () => (await fillsOf(lost)).at(-1), { ...patiently, timeout: 240_000 })
+        .toBe('copied');
       await untilPromised();
-      expect((await fillsOf(lost)).at(-1)).toBe('copied');
       expect(await lost.journal('hostkeel-db.fill.service')).toContain('no connection left for pg_rewind');
     });
 
