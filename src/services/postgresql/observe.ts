@@ -95,6 +95,7 @@ export const findBinaries = async (
 const kindOf = (message: string): LoginAnswer['kind'] => {
   if (/^FATAL: +password authentication failed/.test(message)) return 'password';
   if (/^FATAL: +database .* does not exist/.test(message)) return 'database';
+  if (/^FATAL: +(remaining connection slots|sorry, too many clients)/.test(message)) return 'full';
   const isSilent = /Connection refused|closed the connection unexpectedly|the database system is/.test(
     message,
   );

@@ -49,8 +49,8 @@ export interface Disk {
 }
 
 export interface LoginAnswer {
-  /** `silent`: the server takes no connections. `password`: also for a user that does not exist. */
-  readonly kind: 'ok' | 'silent' | 'password' | 'database' | 'refused';
+  /** `silent`: the server takes no connections. `password`: also for a user that does not exist. `full`: no connection is free. */
+  readonly kind: 'ok' | 'silent' | 'password' | 'database' | 'full' | 'refused';
   /** The error message of psql; empty after a login. */
   readonly said: string;
   /** After a login: which database it is. The tasks of dependents run again when it changes. */

@@ -25,6 +25,11 @@ const loginVerdict = (
   if (problem !== undefined) return say('unknown', 'not tried', problem.because);
   if (disk.kind === 'unknown') return say('unknown', 'not tried', disk.because);
   if (login === undefined) return say('fail', 'no login', 'the server takes no connections');
+  if (login.kind === 'full')
+    return {
+      ...say('fail', 'no login', login.said),
+      remedy: 'ss -tnp state established # lists the clients; shrink their pools, or raise max_connections',
+    };
   if (login.kind !== 'ok') return say('fail', 'no login', login.said);
   const { secrets } = facts;
   return secrets.kind === 'unknown' && secrets.invalid === true

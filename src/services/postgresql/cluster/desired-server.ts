@@ -169,7 +169,9 @@ const loginGate = ({ input, facts, observed }: Pass): readonly Want[] | undefine
         'barrier',
         `the application can log in to ${databaseOf(input)}`,
         [whom],
-        login?.kind === 'refused' ? login.said : 'the primary sets the login up once a replica acknowledges',
+        login?.kind === 'refused' || login?.kind === 'full'
+          ? login.said
+          : 'the primary sets the login up once a replica acknowledges',
       ),
       idle: true,
     },

@@ -48,6 +48,7 @@ export const describeCrowd = ({ yaml, connections, ...options }: CrowdScenario):
     const status = await untilPromised();
     console.log(status);
     expect(status).toContain('too many connections');
+    expect(status).not.toContain('after you have corrected');
     expect(status).not.toContain('agent restart');
     for (const host of cluster.hosts)
       expect(await succeeds(host, 'sql', '-e', 'SELECT 6 * 7')).toContain('42');
