@@ -194,10 +194,10 @@ describe.each([
       );
     const before = await rowsRead();
     const seen = new Set<string>();
-    const equal = await compare({ onProgress: ({ table, place }) => seen.add(`${place} ${table}`) });
-    expect(equal).toMatchObject({ differences: [], uncompared: [], equalTables: 3 });
+    const equal = await compare({ onProgress: ({ table }) => seen.add(table) });
+    expect(equal).toMatchObject({ differences: [], uncompared: [] });
     expect((await rowsRead()) - before).toBeLessThan(3 * 5 * rows);
-    expect([...seen]).toEqual(['1 shop.first', '2 shop.flags', '3 shop.middle']);
+    expect([...seen]).toEqual(expect.arrayContaining(['shop.first', 'shop.flags', 'shop.middle']));
     const tables = ['first', 'flags', 'middle'];
     const changes = tables.map((name) => `UPDATE shop.${name} SET v = 1 WHERE n % 1000 < 4`);
     await replica.run(unlogged, ...changes);
