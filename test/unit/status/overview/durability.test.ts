@@ -272,3 +272,11 @@ it('names the backlog that a failover would wait for, once no replica keeps up',
     /would be survived\. A failover would wait about 1m ?35s for orders-2 to apply its backlog\.$/,
   );
 });
+
+it('does not claim that commits wait because the replicas are too busy to answer their agents', () => {
+  const serving = { primary: false, replica: false, silent: 'slow' } as const;
+  const busy: forced.Forced = { status: { serving }, durability: 'none', server: { readOnly: null } };
+  const { sentence, survives } = overviewIn({ hosts: { 'i-2': busy, 'i-3': busy } });
+  expect(sentence).toContain('is writable, but commits may wait');
+  expect(survives).not.toBe(true);
+});
