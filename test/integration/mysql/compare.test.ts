@@ -201,9 +201,12 @@ describe.each([
     const tables = ['first', 'flags', 'middle'];
     const changes = tables.map((name) => `UPDATE shop.${name} SET v = 1 WHERE n % 1000 < 4`);
     await replica.run(unlogged, ...changes);
-    expect(found(await compare())).toEqual(
-      Object.fromEntries(tables.map((name) => [`shop.${name}`, '80 rows are different'])),
-    );
+    expect(found(await compare())).toEqual({
+      'shop.first': '80 rows are different',
+      'shop.middle': '80 rows are different',
+      // It is compared like a table without a key.
+      'shop.flags': '80 rows are only on the primary, 80 rows are only on the replica',
+    });
   });
 
   it('names what one side lacks, other definitions, and rows without a key or outside InnoDB', async () => {
