@@ -83,7 +83,8 @@ it("tells the watchdog's kill of the agent from a crash of the server", async ()
   await primary.run(['systemctl', 'daemon-reload']);
   await primary.run(['systemctl', 'kill', '--kill-who=main', '--signal=STOP', 'hostkeel']);
   await untilListed(primary, 'watchdog', "the agent started .*systemd's watchdog had killed it");
-  await untilListed(primary, 'fence', 'it had been stopped, because no agent ran to renew its lease');
+  // A server that takes over a second to stop is killed.
+  await untilListed(primary, 'fence', 'it had been (stopped|killed), because no agent ran to renew');
 }, 600_000);
 
 it('puts the end of a pause first, and names the former primary', async () => {
