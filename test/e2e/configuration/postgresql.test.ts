@@ -11,5 +11,5 @@ storedConfigurationOf({
   query: 'SHOW max_locks_per_transaction',
   rollback: { value: '64', cost: 'a switchover; then no writes while the new primary restarts' },
   fatal: { huge_pages: 'on', huge_page_size: '4MB' },
-  preload: { setting: 'shared_preload_libraries', library: 'pg_stat_statements' },
+  preload: { setting: 'shared_preload_libraries', value: 'pg_stat_statements' },
 });

@@ -17,7 +17,7 @@ interface Scenario extends JourneyOptions {
   /** The server accepts it, and does not start with it. */
   readonly fatal: object;
   /** The setting that preloads libraries, and one that is installed. */
-  readonly preload?: { readonly setting: string; readonly library: string };
+  readonly preload?: { readonly setting: string; readonly value: string };
 }
 
 const patiently = { timeout: 600_000, interval: 1_000 };
@@ -63,7 +63,7 @@ export const storedConfigurationOf = ({
       /the server rejects .*no_such_setting/,
     );
     if (preload) {
-      await config(life.cluster, 2, 'apply', fileOf({ [preload.setting]: preload.library }));
+      await config(life.cluster, 2, 'apply', fileOf({ [preload.setting]: preload.value }));
       const missing = fileOf({ [preload.setting]: 'pg_nosuch' });
       expect(await config(life.cluster, 78, 'apply', missing, '--yes')).toContain(
         'pg_nosuch, which is not installed',
