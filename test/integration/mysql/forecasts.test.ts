@@ -191,6 +191,29 @@ describe.each([
       expect((await admin(`SHOW CREATE TABLE shop.${table}`))['Create Table']).toContain("COMMENT 'it''s'");
     });
 
+    it('names the foreign keys that keep a column from being widened', async () => {
+      const addKey = `ALTER TABLE child ADD CONSTRAINT to_parent FOREIGN KEY (parent) REFERENCES ${table} (id)`;
+      await app(
+        `DROP TABLE IF EXISTS ${table}`,
+        `CREATE TABLE ${table} (id TINYINT AUTO_INCREMENT PRIMARY KEY)`,
+        'CREATE TABLE child (parent TINYINT)',
+        addKey,
+        `INSERT INTO ${table} VALUES (127)`,
+      );
+      const { remedy = '' } = await verdict();
+      expect(remedy).toContain('drop the foreign keys to_parent of shop.child, run ALTER TABLE');
+      const widening = `${/run (.*), give their columns/.exec(remedy)?.[1]}`;
+      await expect(app(widening)).rejects.toThrow(/foreign key constraint/);
+      await app(
+        'ALTER TABLE child DROP FOREIGN KEY to_parent',
+        widening,
+        'ALTER TABLE child MODIFY parent BIGINT',
+        addKey,
+      );
+      await insert();
+      await app('DROP TABLE child');
+    });
+
     if (dialect === 'mariadb')
       it.each([
         ['a maximum of its own', 'MAXVALUE 99999', 99_999n],

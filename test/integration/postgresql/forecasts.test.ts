@@ -261,6 +261,20 @@ describe('sequences', () => {
     expect((await verdict()).forecasts).toEqual([]);
   });
 
+  it('names what has to be dropped before a column can be widened', async () => {
+    await app(`DROP SCHEMA IF EXISTS s CASCADE; CREATE SCHEMA s;
+      CREATE TABLE s.t (id serial PRIMARY KEY, twice bigint GENERATED ALWAYS AS (2::bigint * id) STORED);
+      CREATE VIEW s.v AS SELECT id FROM s.t; CREATE POLICY own ON s.t USING (id > 0); SELECT setval('s.t_id_seq', ${last})`);
+    const { remedy = '' } = await verdict();
+    expect(remedy).toContain(
+      'drop column twice of table s.t, policy own on table s.t, view s.v, run ALTER TABLE',
+    );
+    const widening = /run (.*), and create again/.exec(remedy)?.[1];
+    await expect(app(`${widening}`)).rejects.toThrow('cannot alter type of a column');
+    await app(`DROP VIEW s.v; DROP POLICY own ON s.t; ALTER TABLE s.t DROP twice; ${widening}`);
+    expect((await verdict()).forecasts).toEqual([]);
+  });
+
   it('offers no statement for a partition key, which none can widen', async () => {
     await app(`DROP SCHEMA IF EXISTS s CASCADE; CREATE SCHEMA s; CREATE TABLE s.t (id serial) PARTITION BY HASH (id);
       SELECT setval('s.t_id_seq', ${last})`);

@@ -1,5 +1,6 @@
 /** Finds where an AUTO_INCREMENT column or a sequence of MariaDB ends, and the statements that move that end. Pure. */
-import { type Cure, endlessCure, sqlCommand } from '../../common/forecast/text.ts';
+import { someNames } from '../../../lib/some-names.ts';
+import { type Cure, endlessCure, manualCure, sqlCommand } from '../../common/forecast/text.ts';
 import type { Counter } from '../../common/forecast/verdicts.ts';
 import { qualified, quoteName } from '../contents/names.ts';
 
@@ -16,6 +17,8 @@ export interface Column {
   readonly isNullable: boolean;
   readonly isInvisible: boolean;
   readonly comment: string;
+  /** The foreign keys that refer to it, for people. The server changes its type only without them. */
+  readonly foreignKeys: readonly string[];
 }
 
 export interface Sequence extends Table {
@@ -53,8 +56,15 @@ const widening = (column: Column, source: string): string => {
   return `ALTER TABLE ${qualified(column.table)} MODIFY ${quoteName(column.name)} ${definition.join(' ')}`;
 };
 
-const copying =
-  'this copies the table, and holds up its writes; foreign keys to the column have to be dropped first';
+const wideningCure = (service: string, column: Column, source: string): Cure =>
+  column.foreignKeys.length === 0
+    ? {
+        command: sqlCommand(service, [widening(column, source)]),
+        caution: 'this copies the table, and holds up its writes',
+      }
+    : manualCure(
+        `drop the foreign keys ${someNames(column.foreignKeys)}, run ${widening(column, source)}, give their columns that type, and add the keys again`,
+      );
 
 export const autoIncrementOf = (service: string, column: Column, next: bigint): Counter => ({
   name: `the AUTO_INCREMENT of ${nameOf(column)}`,
@@ -64,7 +74,7 @@ export const autoIncrementOf = (service: string, column: Column, next: bigint): 
   endsBy: `the end of ${typeOf(column)}`,
   ...(column.type === 'bigint' && column.isUnsigned
     ? endlessCure
-    : { command: sqlCommand(service, [widening(column, 'AUTO_INCREMENT')]), caution: copying }),
+    : wideningCure(service, column, 'AUTO_INCREMENT')),
 });
 
 /** The bound of a sequence with NOMAXVALUE. */
@@ -82,11 +92,7 @@ export const sequenceOf = (
   if (cycles && tight === undefined) return undefined;
   const end = tight ? endOf(tight, ascends) : bound;
   const cureOf = (): Cure => {
-    if (tight)
-      return {
-        command: sqlCommand(service, [widening(tight, `DEFAULT NEXTVAL(${qualified(sequence)})`)]),
-        caution: copying,
-      };
+    if (tight) return wideningCure(service, tight, `DEFAULT NEXTVAL(${qualified(sequence)})`);
     if (!isBefore(bound, ascends ? widestBound : -widestBound)) return endlessCure;
     return {
       command: sqlCommand(service, [

@@ -9,6 +9,7 @@ import { qualified } from '../contents/names.ts';
 import { flag, number, text } from '../dialect/rows.ts';
 import type { DialectName } from '../observed.ts';
 import { autoIncrementOf, type Column, sequenceOf, type Table } from './counter-end.ts';
+import { readForeignKeys } from './foreign-keys.ts';
 import { askerOf } from './observe.ts';
 
 /**
@@ -33,7 +34,7 @@ const among = (keys: readonly string[]): string =>
 
 const tableOf = (row: Row): Table => ({ schema: text(row, 'db'), name: text(row, 'name') });
 
-const columnOf = (row: Row): Column => ({
+const definitionOf = (row: Row): Omit<Column, 'foreignKeys'> => ({
   table: tableOf(row),
   name: text(row, 'col'),
   type: text(row, 'type'),
@@ -91,6 +92,11 @@ export const readCounters = async (
       is_nullable AS nullable, extra AS extra, column_comment AS comment, column_default AS fallback
     FROM information_schema.columns WHERE ${ofUsers} AND ${among(chosen.map(tableOf).map(keyOf))} AND data_type LIKE '%int'
       AND (extra LIKE '%auto_increment%' OR column_default LIKE 'nextval(%')`);
+  const foreignKeysTo = await readForeignKeys(ask, dialect);
+  const columnOf = (row: Row): Column => ({
+    ...definitionOf(row),
+    foreignKeys: foreignKeysTo(tableOf(row), text(row, 'col')),
+  });
   const counting = columns.filter((row) => /auto_increment/i.test(text(row, 'extra'))).map(columnOf);
   const [nextRows = []] = await ask(`SELECT ${names}, auto_increment AS next FROM information_schema.tables
     WHERE ${ofUsers} AND ${among(counting.map(({ table }) => keyOf(table)))}`);

@@ -1,4 +1,5 @@
 /** Finds where a PostgreSQL sequence ends, and the statements that move that end. Pure. */
+import { someNames } from '../../../lib/some-names.ts';
 import { type Cure, endlessCure, manualCure } from '../../common/forecast/text.ts';
 import type { Counter } from '../../common/forecast/verdicts.ts';
 import { commandIn, sqlName } from './cures.ts';
@@ -24,6 +25,8 @@ export interface Sequence {
     readonly name: string;
     readonly type: IntegerType;
     readonly isPartitionKey: boolean;
+    /** What keeps its type from changing, as the server describes it: views, policies, triggers, generated columns. */
+    readonly dependents: readonly string[];
   }[];
 }
 
@@ -57,14 +60,14 @@ export const counterOf = (
     if (statements.length === 0) return endlessCure;
     if (columns.some(({ isPartitionKey }) => isPartitionKey))
       return manualCure('the type of a partition key cannot change, so the rows need a new table');
+    const dependents = [...new Set(columns.flatMap((one) => one.dependents))];
+    if (dependents.length > 0)
+      return manualCure(
+        `in one migration, drop ${someNames(dependents)}, run ${statements.join('; ')}, and create again what you dropped`,
+      );
     // As one transaction.
     const command = commandIn(service, database, statements.join('; '));
-    return columns.length === 0
-      ? { command }
-      : {
-          command,
-          caution: 'this locks and rewrites the table; views on the column have to be dropped first',
-        };
+    return columns.length === 0 ? { command } : { command, caution: 'this locks and rewrites the table' };
   };
   return {
     name: `the sequence ${schema}.${name} in ${database}`,

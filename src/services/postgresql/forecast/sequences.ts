@@ -26,10 +26,20 @@ const fedQuery = `
     WHERE classid = 'pg_attrdef'::regclass AND refclassid = 'pg_class'::regclass AND refobjid = ANY (ARRAY(TABLE chosen))
       AND strpos(adbin::text, 'OPEXPR') = 0`;
 
+/** What ALTER TABLE refuses to carry over to a column's new type. A view is named, not its rule. */
+const dependentsQuery = `
+  SELECT DISTINCT CASE WHEN r.rulename = '_RETURN' THEN pg_describe_object('pg_class'::regclass, r.ev_class, 0)
+    WHEN d.oid IS NOT NULL THEN pg_describe_object('pg_class'::regclass, d.adrelid, d.adnum)
+    ELSE pg_describe_object(classid, objid, objsubid) END
+  FROM pg_depend LEFT JOIN pg_rewrite r ON classid = 'pg_rewrite'::regclass AND r.oid = objid
+  LEFT JOIN pg_attrdef d ON classid = 'pg_attrdef'::regclass AND d.oid = objid AND d.adnum <> attnum
+  WHERE refclassid = 'pg_class'::regclass AND refobjid = attrelid AND refobjsubid = attnum AND (d.oid IS NOT NULL
+    OR classid = ANY ('{pg_rewrite,pg_policy,pg_trigger,pg_proc,pg_publication_rel}'::regclass[])) ORDER BY 1`;
+
 /** Those columns and their foreign keys, if they are narrower than bigint. A partition's column changes with its parent's. */
 const narrowQuery = `
   SELECT sequence, json_agg(json_build_object('schema', nspname, 'table', relname, 'name', attname,
-    'type', format_type(coalesce(nullif(typbasetype, 0), t.oid), NULL),
+    'type', format_type(coalesce(nullif(typbasetype, 0), t.oid), NULL), 'dependents', ARRAY(${dependentsQuery}),
     'isPartitionKey', EXISTS (SELECT FROM pg_partitioned_table WHERE partrelid = c.oid AND attnum = ANY (partattrs))) ORDER BY c.oid, attnum) AS columns
   FROM (TABLE fed UNION SELECT sequence, conrelid, conkey[array_position(confkey, attribute)]
     FROM fed JOIN pg_constraint ON contype = 'f' AND confrelid = relation AND attribute = ANY (confkey)) holding
