@@ -35,6 +35,8 @@ export interface OverviewMember {
   readonly follows?: string;
   /** Data flows from `follows` now. */
   readonly streams?: boolean;
+  /** Its replication has stopped at an error, and needs new data or a repair by hand. */
+  readonly replicationFailed?: true;
   readonly lagSeconds?: number;
   /** While its server neither takes writes nor replicates, or checkpoints before a switchover: what the disk of its data reads and writes. */
   readonly diskBytesPerSecond?: number;

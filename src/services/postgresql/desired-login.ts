@@ -110,7 +110,8 @@ export const loginWants = (
   const last = noted.read(facts.state);
   const hadDatabase = last.data === marker.id && last.database === database;
   const isSet = hadDatabase && last.user === user && last.tag === secretTag(password);
-  if (isSet && answer.kind === 'ok') return [];
+  // A full server is a matter for the checks: there is nothing to set.
+  if (isSet && (answer.kind === 'ok' || answer.kind === 'full')) return [];
   const until = `${user} can log in to ${database}`;
   if (isSet && answer.kind === 'database') {
     const create = `CREATE DATABASE ${identifier(database)} OWNER ${identifier(user)}`;

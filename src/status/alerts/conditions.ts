@@ -37,6 +37,7 @@ export interface Condition extends Pick<Alert, 'key' | 'summary' | 'remedy' | 's
     | 'quorum'
     | 'redundancy'
     | 'durability'
+    | 'replication'
     | 'difference'
     | 'source'
     | 'backup'
@@ -57,6 +58,7 @@ export const clusterKinds: readonly string[] = [
   'down',
   'redundancy',
   'durability',
+  'replication',
   'difference',
   'configuration',
 ];
@@ -219,6 +221,20 @@ const availability = (view: HostView): readonly Condition[] => {
   ];
 };
 
+/** With five members, or on a read replica, no other alert tells of this. */
+const failedReplication = ({ overview }: HostView): readonly Condition[] =>
+  overview.members
+    .filter(({ replicationFailed }) => replicationFailed)
+    .map(({ instance, name }) => ({
+      key: `replication/${instance}`,
+      kind: 'replication',
+      severity: 'warning',
+      instance,
+      summary: `The replication of ${name} has stopped at an error.`,
+      remedy: 'agent status',
+      holds: true,
+    }));
+
 /** Nobody watches a scheduled comparison. */
 const differences = (view: HostView): readonly Condition[] => {
   const { differing } = view.overview;
@@ -354,6 +370,7 @@ export const conditionsOf = (view: HostView): readonly Condition[] => [
   ...failover(view),
   ...losses(view),
   ...availability(view),
+  ...failedReplication(view),
   ...differences(view),
   ...configuration(view),
   ...(view.verdicts ?? []).flatMap((verdict) => ofVerdict(view, verdict)),

@@ -5,7 +5,8 @@ import { onlyWaits } from '../../model/remedies.ts';
 
 /**
  * The kinds of problem that a host can have. `silent`: its agent does not answer.
- * `server`: anything with its database server; `absent`: that server does not answer.
+ * `server`: anything with its database server; `absent`: that server does not answer;
+ * `full`: it has no connection free; `crowd`: its check `connections` names who holds them.
  * `down`, `role` and `errant` are of a service: it does not run, it does not play its
  * role, it has errant transactions. `stage` is of a stage that has failed.
  */
@@ -18,6 +19,8 @@ export type ProblemKind =
   | 'process'
   | 'server'
   | 'absent'
+  | 'full'
+  | 'crowd'
   | `${'down' | 'role' | 'errant' | 'stage'} ${string}`;
 
 export type Cause =

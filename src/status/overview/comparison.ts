@@ -10,6 +10,7 @@ import { lastKnown } from '../../model/reading.ts';
 import { noAction } from '../../model/remedies.ts';
 import type { Finding } from './causes.ts';
 import { type Host, type OverviewInput, onHost, problemOf } from './input.ts';
+import { haltOf } from './server-problems.ts';
 
 interface Member {
   readonly host: Host;
@@ -128,6 +129,9 @@ export const evaluateComparisons = (
     differing: members
       .filter(({ report }) => report.differingTables.length > 0)
       .map(({ host }) => host.member.id),
-    remarks: equalRemarks(replicas, facts.at.wall),
+    remarks: equalRemarks(
+      replicas.filter(({ host }) => haltOf(host, service) !== 'broken'),
+      facts.at.wall,
+    ),
   };
 };

@@ -227,7 +227,9 @@ const problemKindsOf = (
       ['paused', 'disk', `stage ${service}`],
     ];
   if (check.check === 'read-only' && outcome === 'fail') return [[], [`role ${service}`]];
-  return [[], level === 'self' ? [] : [`down ${service}`]];
+  const after: readonly ProblemKind[] = level === 'self' ? [] : [`down ${service}`];
+  if (check.check === 'connections') return [['crowd'], after];
+  return [[], check.check === 'login' ? [...after, 'full'] : after];
 };
 
 /** Cluster-wide checks that a host's absence explains. */

@@ -49,7 +49,8 @@ export const full = (host: Host): ServerProblem => ({
   severity: 'fail',
   because: 'too many connections: the server serves connected clients, and refuses new ones',
   remedy: `shrink the clients' pools, or raise max_connections in the option settings; to list the clients, ${onHost('run ss -tnp state established', host)}`,
-  is: ['absent'],
+  is: ['absent', 'full'],
+  after: on([host.member.id], 'crowd'),
 });
 
 /** Its receiver was stopped for a failover, and its applier has work left. */
@@ -137,10 +138,13 @@ export const errant = (host: Host, service: string, { details }: OverviewInput):
   };
 };
 
-/** The agent leaves alone what a person has stopped. Agents of earlier releases do not tell why replication stands still. */
+/** Agents of earlier releases do not tell this. The poll of the server is current, while the published status may be a cycle old. */
+export const haltOf = (host: Host, service: string): string | undefined =>
+  host.status?.serving?.halted ?? serverReport.anyAge(host, service).halted;
+
+/** The agent leaves alone what a person has stopped. */
 const restartOf = (host: Host, service: string, { failover, database }: OverviewInput): string => {
-  // The poll of the server is current, while the published status may be a cycle old.
-  const halted = host.status?.serving?.halted ?? serverReport.anyAge(host, service).halted;
+  const halted = haltOf(host, service);
   const { client } = failover.settings;
   if (halted === 'broken') return onHost('agent rebuild --yes', host);
   if (database?.protocol === 'postgresql')

@@ -15,6 +15,7 @@ import {
   filling,
   findingOf,
   full,
+  haltOf,
   isDown,
   misplaced,
   publishedByHost,
@@ -114,6 +115,8 @@ export const replicaOf = (
       state: problem.state,
       ...(problem.note && { note: problem.note }),
       ...(problem.state === 'stopped' && note),
+      ...(problem.state === 'stopped' &&
+        haltOf(host, service) === 'broken' && { replicationFailed: true as const }),
     };
     const row = { parts, ...state, streams: false, ...(source && { follows: source.member.id }) };
     return { ...server, row, problems: [...errantProblems, findingOf(host, problem)] };
@@ -126,6 +129,8 @@ export const replicaOf = (
   const because = stands?.because ?? `it is ${lagSeconds} s behind`;
   const remedy = stands ? onHost(stands.remedy, host) : endLag;
 
+  // It streams on the connection that it has, but takes no new reader.
+  const crowded = host.status.serving?.full ? [findingOf(host, { ...full(host), is: ['full'] })] : [];
   const late = host.status.serving?.silent === 'slow' ? [slow(host)] : [];
   return {
     host,
@@ -135,9 +140,18 @@ export const replicaOf = (
       !failsCheck(host, service, 'disk') &&
       !isDiskStalled(host, service) &&
       publishedByHost(host, service).lacks.length === 0,
-    row: { parts, state, follows: primary.member.id, streams: true, lagSeconds, ...note },
+    row: {
+      parts,
+      state,
+      follows: primary.member.id,
+      streams: true,
+      lagSeconds,
+      ...(crowded.length > 0 && { note: 'it refuses new connections' }),
+      ...note,
+    },
     problems: [
       ...errantProblems,
+      ...crowded,
       ...(lags ? [findingOf(host, { state, severity: 'degraded', because, remedy })] : late),
     ],
   };

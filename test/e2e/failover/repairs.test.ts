@@ -41,6 +41,7 @@ describe.each([
       );
       for (const replica of replicas)
         await untilAnswered(replica, ['rebuild'], 2, 'it gets a copy from', 60_000);
+      await untilAnswered(primary, ['events'], 0, 'has stopped at an error', 180_000);
       for (const replica of replicas) {
         await untilAnswered(replica, ['rebuild'], 2, `it gets a copy from ${primary.name}`, 60_000);
         await succeeds(replica, 'rebuild', '--yes');

@@ -161,7 +161,8 @@ const loginGate = ({ input, facts, observed }: Pass): readonly Want[] | undefine
   if (isClosed(input, server) || server?.delaySeconds !== undefined) return [];
   if (server?.readOnly === false && (server.standbyNames === '' || server.acknowledgers > 0))
     return undefined;
-  if (login?.kind === 'ok' || (login === undefined && activeEpoch(facts) !== undefined)) return [];
+  const isUntested = login === undefined || login.kind === 'full';
+  if (login?.kind === 'ok' || (isUntested && activeEpoch(facts) !== undefined)) return [];
   const whom = server?.readOnly === false ? 'a replica' : 'the primary';
   return [
     {

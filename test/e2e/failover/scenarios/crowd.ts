@@ -50,6 +50,8 @@ export const describeCrowd = ({ yaml, connections, ...options }: CrowdScenario):
     expect(status).toContain('too many connections');
     expect(status).not.toContain('after you have corrected');
     expect(status).not.toContain('agent restart');
+    expect(status).not.toContain('can log in');
+    expect(status.match(/it refuses new connections/g)).toHaveLength(2);
     for (const host of cluster.hosts)
       expect(await succeeds(host, 'sql', '-e', 'SELECT 6 * 7')).toContain('42');
   });

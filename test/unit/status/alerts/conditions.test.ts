@@ -4,7 +4,7 @@ import { checkDisk } from '../../../../src/services/postgresql/check-disk.ts';
 import { conditionsOf, type HostView } from '../../../../src/status/alerts/conditions.ts';
 import { slot } from '../../../support/builders/zookeeper.ts';
 import { pulsarOverview } from '../../../support/overview/pulsar.ts';
-import { overviewIn, overviews, recordIn } from '../../../support/overview/states.ts';
+import { overviewIn, overviews, recordIn, stopped } from '../../../support/overview/states.ts';
 
 const holding = (view: Partial<HostView>) =>
   conditionsOf({
@@ -28,7 +28,7 @@ it('a healthy cluster has no condition, and one that takes no writes or cannot f
   expect(Object.fromEntries(found)).toEqual({
     pass: new Set(['']),
     unknown: new Set(['']),
-    degraded: new Set(['', 'redundancy warning']),
+    degraded: new Set(['', 'redundancy warning', 'replication warning']),
     fail: new Set(['down critical']),
   });
 });
@@ -36,6 +36,14 @@ it('a healthy cluster has no condition, and one that takes no writes or cannot f
 it('a difference that a comparison has found is worth an alert', () => {
   const overview = overviewIn({ hosts: { 'i-3': { server: { differingTables: ['crm.leads'] } } } });
   expect(holding({ overview })).toEqual(['difference warning']);
+});
+
+it('replication that an error has stopped is worth an alert, unlike a stop on purpose', () => {
+  const failed = { ...stopped, server: { lagSeconds: null, halted: 'broken' } };
+  expect(holding({ overview: overviewIn({ hosts: { 'i-3': failed } }) })).toContain('replication warning');
+  expect(holding({ overview: overviewIn({ hosts: { 'i-3': stopped } }) })).not.toContain(
+    'replication warning',
+  );
 });
 
 it('a cluster that forms is not down, and a single server has no redundancy to lose', () => {
