@@ -45,6 +45,7 @@ export const servingOf = (server: BasicState, role: RecordedRole): Serving => {
     replica: true,
     lagSeconds,
     because: `it replicates from ${source}, ${lagSeconds} s behind`,
+    ...(server.isFull && { full: true }),
   };
 };
 
