@@ -36,16 +36,26 @@ const connectAgain = async (connect: () => Promise<Connection>): Promise<Connect
   }
 };
 
-/** Rows as tab-separated text. Rejects when the host is off, its server does not answer, or refuses. */
-export const sql = async (host: Host, statement: string, database?: string): Promise<string> => {
+/** Statements of one session, which ends with `use`. */
+export const withSqlSession = async <T>(
+  host: Host,
+  use: (run: (statement: string) => Promise<string>) => Promise<T>,
+  database?: string,
+): Promise<T> => {
   const pid = host.leaderPid();
-  if (pid === undefined) throw new Error(`${host.name} is off: ${statement}`);
+  if (pid === undefined) throw new Error(`${host.name} is off`);
   const login = { to: { root: `/proc/${pid}/root` }, database, timeoutMs: 10_000 };
   const connection = await connectAgain(() => driverOf(host).connect(login));
   const limits = { signal: new AbortController().signal, deadlineMs: longestMs };
   try {
-    return (await withDeadline(limits, () => ask(connection, host, statement))).trim();
+    return await use(async (statement) =>
+      (await withDeadline(limits, () => ask(connection, host, statement))).trim(),
+    );
   } finally {
     connection.destroy();
   }
 };
+
+/** Rows as tab-separated text. Rejects when the host is off, its server does not answer, or refuses. */
+export const sql = (host: Host, statement: string, database?: string): Promise<string> =>
+  withSqlSession(host, (run) => run(statement), database);

@@ -6,6 +6,7 @@ import { describeSeen, faultsOf, startLoad } from '../../../lab/client/load.ts';
 import { agentYaml, type Cluster, formedCluster, withoutOrchestrator } from '../../../lab/cluster/cluster.ts';
 import { agent, sql, untilAnswered, untilConverged, writableHostsOf } from '../../../lab/cluster/look.ts';
 import { signalServer } from '../../../lab/cluster/server.ts';
+import { withSqlSession } from '../../../lab/cluster/sql.ts';
 import { primaryHostOf } from '../../../lab/cluster/standing.ts';
 import { queueingMs } from '../../../src/services/mysql/rejoin/unlogged.ts';
 import { dataOf, untilCommitWaits } from '../../support/failover/waiting-commit.ts';
@@ -27,17 +28,24 @@ describe.each(['mariadb', 'mysql'] as const)('%s', { timeout: 400_000 }, (server
       othersThan(lost).map(({ name }) => name),
     );
 
+  /** Otherwise the commit that waits may be one that the replicas have, and whose acknowledgement was lost. */
+  const cutOffBetweenCommits = (lost: Host) =>
+    withSqlSession(lost, async (run) => {
+      await run('LOCK TABLES client.numbers READ');
+      await cutOff(lost);
+    });
+
   const stopReceiver = `STOP ${server === 'mysql' ? 'REPLICA' : 'SLAVE'} IO_THREAD`;
 
   const losses: { readonly [how: string]: (lost: Host) => Promise<unknown> } = {
-    'is cut off': cutOff,
+    'is cut off': cutOffBetweenCommits,
     crashes: async (lost) => {
       await Promise.all(othersThan(lost).map((host) => sql(host, stopReceiver)));
       await untilCommitWaits(lost);
       await signalServer(lost, 'KILL');
     },
     'loses power': async (lost) => {
-      await cutOff(lost);
+      await cutOffBetweenCommits(lost);
       await untilCommitWaits(lost);
       await lost.pullPlug();
     },
