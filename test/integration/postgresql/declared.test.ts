@@ -68,8 +68,12 @@ const converge = async (users: object, more: Partial<Facts> = {}): Promise<reado
   writeFileSync(hba, mergeRules(readFileSync(hba, 'utf8'), before, rules));
   await server.sql('SELECT pg_reload_conf()');
   check = async () => {
-    const { outcome, found } = verdictOf(input, facts, known(await readCatalog(ports, input, call), by.now));
-    return `${outcome}: ${found}`;
+    const { outcome, found, warning } = verdictOf(
+      input,
+      facts,
+      known(await readCatalog(ports, input, call), by.now),
+    );
+    return `${outcome}: ${found}${warning?.kind === 'security' ? `; ${warning.because}: ${warning.remedy}` : ''}`;
   };
   for (let pass = 0; pass < 4; pass += 1) {
     const wants = changeStages(input, facts, await readCatalog(ports, input, call)).flatMap(
@@ -232,6 +236,22 @@ it.for([
     await server.sql('ALTER DATABASE crm RESET ALL; ALTER DATABASE crm ALLOW_CONNECTIONS true');
   },
 );
+
+it("warns of a locked user's sessions, which a pooler would lend out, until its remedy has ended them", async () => {
+  await converge({ twin: {} });
+  const pooled = as('twin', 'shop', 'SELECT pg_sleep(600)');
+  await expect
+    .poll(() => server.sql("SELECT usename FROM pg_stat_activity WHERE wait_event = 'PgSleep'"), {
+      timeout: 30_000,
+    })
+    .toBe('twin');
+  await converge({ twin: { locked: true } });
+  const said = await check();
+  expect(said).toMatch(/^pass: .*twin is locked, but still has sessions/);
+  await server.sql(/-e "(.*)"$/.exec(said)?.[1] ?? 'no remedy');
+  expect(await pooled).toContain('terminating connection');
+  await expect.poll(check, { timeout: 30_000 }).not.toContain('still has sessions');
+});
 
 it('limits the connections', async () => {
   await converge({ twin: { max_connections: 1 } });

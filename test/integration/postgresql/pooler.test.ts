@@ -18,6 +18,7 @@ beforeAll(async () => {
   const hba = join(server.top, 'data/pg_hba.conf');
   await server.sql(`COPY (VALUES ('local all all trust'), ('host all all 127.0.0.0/8 scram-sha-256')) TO '${hba}';
     SELECT pg_reload_conf(); CREATE USER app PASSWORD '${password}';
+    CREATE USER jobs PASSWORD '${password}'; CREATE ROLE tenant ROLE app;
     CREATE TABLE numbers (n INT PRIMARY KEY); GRANT ALL ON numbers TO app`);
 }, 600_000);
 afterAll(async () => {
@@ -25,7 +26,7 @@ afterAll(async () => {
   pgbouncer?.remove();
 });
 
-const startAll = async () => {
+const startAll = async (more: object = {}) => {
   const [one, two] = [await startMember(1, 'primary', false), await startMember(2, 'none', false)];
   // A name that the check's URL has to escape.
   two.state.group = 'orders/17';
@@ -34,12 +35,13 @@ const startAll = async () => {
     server_port: 5432,
     hold: '100s',
     standby: { group: two.state.group },
-    pooler: { users: ['app'], tls: 'off' },
+    pooler: { users: ['app', 'jobs'], session_users: ['jobs'], reset: true, tls: 'off', ...more },
   });
   router.list([two], 'members.standby');
-  const place = await pgbouncer.start(router, [
-    { username: 'app', password: new Secret('app', '1', password) },
-  ]);
+  const place = await pgbouncer.start(
+    router,
+    ['app', 'jobs'].map((username) => ({ username, password: new Secret(username, '1', password) })),
+  );
   const login = { ...place, user: 'app', password, database: 'postgres' };
   const connect = async (more: object = {}) => {
     const client = new pg.Client({ ...login, ...more }).on('error', () => undefined);
@@ -58,6 +60,23 @@ const reportTo = async ({ poolers }: Awaited<ReturnType<typeof startMember>>, ch
 };
 
 const backendOf = async (client: pg.Client) => (await client.query('SELECT pg_backend_pid()')).rows;
+
+/** Sends messages of the extended protocol and a Sync, as lib/pq does for each half of a query. Gives the command's tag, or the error. */
+const roundTrip = (client: pg.Client, send: (wire: pg.Connection) => void): Promise<string> =>
+  new Promise((resolve) => {
+    let tag = '';
+    client.query({
+      submit: (wire: pg.Connection) => {
+        send(wire);
+        wire.sync();
+      },
+      handleCommandComplete: ({ text }: { text: string }) => {
+        tag = text;
+      },
+      handleError: ({ message }: Error) => resolve(message),
+      handleReadyForQuery: () => resolve(tag),
+    });
+  });
 
 it('fails no request in cutovers that meet logins, to servers with other verifiers', {
   timeout: 600_000,
@@ -111,6 +130,70 @@ it("goes on serving while the primary's agent is down", async () => {
   await client.query('SELECT pg_sleep(0.5)');
   expect(await backendOf(client)).toEqual(backend);
   await one.startAgent();
+});
+
+it.for([
+  ['settings', "SET search_path = ''", 'SHOW search_path'],
+  ['role', 'SET ROLE tenant', 'SELECT current_user'],
+  ['temporary tables', 'CREATE TEMP TABLE basket ()', "SELECT to_regclass('basket')"],
+  [
+    'locks',
+    'SELECT pg_advisory_lock(1)',
+    "SELECT count(*) FROM pg_locks WHERE locktype = 'advisory' AND pid = pg_backend_pid()",
+  ],
+  ['prepared statements', 'PREPARE mine AS SELECT', 'SELECT name FROM pg_prepared_statements'],
+  ['cursors', 'DECLARE mine CURSOR WITH HOLD FOR SELECT', 'SELECT name FROM pg_cursors'],
+  ['channels', 'LISTEN news', 'SELECT pg_listening_channels()'],
+] as const)("gives a client none of another's %s", async ([, change, question]) => {
+  const { connect } = await startAll({ pool_size: 1 });
+  const [one, other] = [await connect(), await connect()];
+  const [backend, { rows }] = [await backendOf(other), await other.query(question)];
+  await one.query(change);
+  expect((await other.query(question)).rows).toEqual(rows);
+  expect(await backendOf(other)).toEqual(backend);
+});
+
+it.for([
+  [true, 'unnamed prepared statement does not exist'],
+  [undefined, 'DELETE 1'],
+] as const)("with reset: %s, a client that binds after another's parse gets: %s", async ([reset, answer]) => {
+  const { connect } = await startAll({ pool_size: 1, reset });
+  const [reader, writer] = [await connect(), await connect()];
+  await server.sql('INSERT INTO numbers VALUES (-7) ON CONFLICT DO NOTHING');
+  await roundTrip(reader, (wire) =>
+    wire.parse({ name: '', text: 'SELECT n FROM numbers WHERE n = $1', types: [] }, true),
+  );
+  await roundTrip(writer, (wire) =>
+    wire.parse({ name: '', text: 'DELETE FROM numbers WHERE n = $1', types: [] }, true),
+  );
+  const said = await roundTrip(reader, (wire) => {
+    wire.bind({ values: ['-7'] }, true);
+    wire.execute({}, true);
+  });
+  expect(said).toBe(answer);
+});
+
+it('keeps the session of a session user, and is drained without it', async () => {
+  const { one, connect } = await startAll();
+  const client = await connect({ user: 'jobs' });
+  await client.query("SET search_path = ''; CREATE TEMP TABLE basket ()");
+  one.state.admits = false;
+  await expect.poll(() => reportTo(one), patiently).toBe(true);
+  expect((await client.query('TABLE basket; SHOW search_path').then((all) => [all].flat()))[1]?.rows).toEqual(
+    [{ search_path: '""' }],
+  );
+});
+
+it("refuses a connection's options by name, and keeps the same as a setting of the role", async () => {
+  const { connect } = await startAll();
+  await expect(connect({ statement_timeout: 9_000 })).rejects.toThrow(
+    'unsupported startup parameter: statement_timeout',
+  );
+  await server.sql("ALTER ROLE app SET statement_timeout = '9s'");
+  onTestFinished(() => server.sql('ALTER ROLE app RESET ALL').then(() => undefined));
+  const client = await connect();
+  await client.query('SET statement_timeout = 0');
+  expect((await client.query('SHOW statement_timeout')).rows).toEqual([{ statement_timeout: '9s' }]);
 });
 
 it('admits no wrong password or other user, and nobody to its console', async () => {

@@ -14,7 +14,7 @@ const dropIn = '/etc/hostkeel/conf.d/pooler.yaml';
 /** A replica's host gets a pooler, through which the declared user reaches the primary. It leaves the host as it was, but for the package. */
 export const poolsTheDeclaredUser = async (): Promise<void> => {
   const [primary, host] = await roles();
-  await host.writeFile(dropIn, 'services: { router: { options: { pooler: {} } } }\n');
+  await host.writeFile(dropIn, 'services: { router: { options: { pooler: { reset: true } } } }\n');
   expect(await succeeds(host, 'config', 'validate')).toContain('cannot carry prepared statements');
   const debs = await packageFiles(await postgresql15Packages(), ['pgbouncer']);
   for (const deb of debs) await copyFile(deb, join(host.root, 'srv', basename(deb)));
@@ -27,6 +27,8 @@ export const poolsTheDeclaredUser = async (): Promise<void> => {
   const login = `user=${username} dbname=${pathname.slice(1)} password='${decodeURIComponent(password).replaceAll(/['\\]/g, '\\$&')}'`;
   const server = () => askPooler(host, 'SELECT host(inet_server_addr())', login);
   await expect.poll(server, patiently).toBe(primary.address);
+  await askPooler(host, "SET work_mem = '77MB'", login);
+  expect(await askPooler(host, 'SHOW work_mem', login)).not.toBe('77MB');
   const userLists = async () =>
     (await host.exec(['grep', '-rls', `^"${username}" "`, '/etc/hostkeel-router', '/var/lib/hostkeel']))
       .stdout;

@@ -6,11 +6,19 @@ import { drainMs, holdMs, Poolers } from '../../../src/host/sessions/poolers.ts'
 import type { AgentConfig } from '../../../src/model/config.ts';
 import { sampleHostOf } from '../../../src/model/sample-host.ts';
 import { Secret } from '../../../src/model/secret.ts';
+import { limitEnds } from '../../../src/services/postgresql/declared/limit-ends.ts';
 import { optionsSchema } from '../../../src/services/router/options.ts';
-import { loginsOf, type Pooled, pooledOf, tlsOf } from '../../../src/services/router/pooler/settings.ts';
+import {
+  loginsOf,
+  type Pooled,
+  pooledOf,
+  poolerRisks,
+  tlsOf,
+} from '../../../src/services/router/pooler/settings.ts';
 import { versionAdvice } from '../../../src/services/router/pooler/version.ts';
 import { defaultConfig } from '../../support/builders/config.ts';
 import { testHost } from '../../support/builders/host.ts';
+import { inputOf } from './postgresql/sample.ts';
 
 const { signal } = new AbortController();
 
@@ -19,6 +27,7 @@ it.for([
   ['postgresql', '', 'name who may log in'],
   ['postgresql', 'users: [app]', 'no secret is configured'],
   ['postgresql', 'users: [pgbouncer]', 'cannot have a user of that name'],
+  ['postgresql', 'users: [app], session_users: [jobs]', 'jobs is not among pooler.users'],
   ['postgresql', 'users: [app], port: 6446', 'both are 6446'],
   ['postgresql', 'users: [app], tls: off, authority: /etc/ca.pem', 'no effect without TLS'],
 ] as const)('refuses for %s the pooler { %s }', async ([protocol, pooler, message]) => {
@@ -53,6 +62,16 @@ it("has a member's main and declared users, but none that is locked or whose pas
     'app web',
   ]);
   expect(problems).toEqual([expect.stringContaining('no key "late"'), expect.stringContaining('one line')]);
+});
+
+it.for([
+  [{}, ['set pooler.reset: true']],
+  [{ reset: false }, []],
+  [{ reset: true, tls: 'on' }, ['set pooler.tls: require']],
+  [{ reset: true, tls: 'on', users: ['shop'] }, []],
+] as const)("with the options %j, a member's pooler advises %j", ([pooler, remedies]) => {
+  const risks = poolerRisks(onMember({ users: { app: { require_tls: true } } }, { pooler }));
+  expect(risks.map(({ remedy }) => remedy.split(',')[0])).toEqual(remedies);
 });
 
 it('requires TLS of clients on other hosts, unless the database has none', () => {
@@ -117,4 +136,19 @@ it('holds no switchover up for long, and is not held for ever', async () => {
   expect(time.mono).toBe(drainMs);
   time.mono = holdMs;
   expect(poolers.holds()).toBe(false);
+});
+
+it.for([
+  ['10.0.0.0/16', {}, true],
+  ['10.0.1.0/24', {}, false],
+  ['10.0.0.0/16', { bind: '127.0.0.1' }, false],
+  ['10.0.0.0/16', { group: 'other' }, false],
+] as const)("allow: [%s] ends at a member's router with %j: %s", ([network, options, ends]) => {
+  const input = inputOf({ replication: true, database: 'shop', users: { app: { allow: [network] } } });
+  const config = {
+    ...defaultConfig,
+    services: { router: { profile: 'router', options } },
+  } as unknown as AgentConfig;
+  const warning = limitEnds({ ...input, config }, { roles: [] }, ['10.0.0.12']);
+  expect(warning?.because.includes("allow of app ends at the members' routers") ?? false).toBe(ends);
 });

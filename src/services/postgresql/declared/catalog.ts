@@ -20,6 +20,8 @@ export interface Role {
   /** Of the password that the agent has set; null if the role has another one by now. */
   readonly tag: string | null;
   readonly canLogin: boolean;
+  /** It cannot log in, and still has a session on this server. */
+  readonly lingers?: boolean;
   /** -1: none. */
   readonly connectionLimit: number;
   /** Such as SUPERUSER. */

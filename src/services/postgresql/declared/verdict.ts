@@ -6,6 +6,7 @@ import { needsOperator, notSeen, verdictOn } from '../../common/declared/verdict
 import type { Input } from '../options.ts';
 import type { Catalog } from './catalog.ts';
 import { changesOf } from './changes.ts';
+import { limitEnds } from './limit-ends.ts';
 import { gapOf } from './limits.ts';
 import { usersOf } from './options.ts';
 import { passwordOf } from './passwords.ts';
@@ -31,6 +32,11 @@ export const verdictOf = (
     changes: changesOf(input, base, catalog),
     keyless: users.filter((user) => !passwordOf(user, lastKnown(base.secrets)?.value)),
     waiting: catalog.missingTables,
+    warning: limitEnds(
+      input,
+      catalog,
+      base.peers.map(({ address }) => address),
+    ),
   });
   const [slow] = catalog.unread;
   return slow && verdict.outcome === 'pass'

@@ -102,7 +102,7 @@ export const poolerWants = (input: Pooled, facts: Facts, seen: PoolerSeen): read
   {
     kind: 'package',
     anyOf: ['pgbouncer'],
-    source: 'Debian and Ubuntu have it',
+    source: 'Debian and Ubuntu have it, and Amazon Linux 2023 in its repository SPAL',
     because: 'it pools the connections',
   },
   { kind: 'user', name: group, home: '/nonexistent', because: "its group reads the pooler's passwords" },

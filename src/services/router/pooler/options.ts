@@ -19,6 +19,16 @@ export const poolerSchema = z.strictObject({
     .describe(
       "who may log in: a list of names, or options by name; absent: the users of this file's database",
     ),
+  reset: z
+    .boolean()
+    .optional()
+    .describe(
+      "true: a server connection is cleared after each transaction, so that no client meets another's statements, settings, tables or locks; absent: false, with a warning",
+    ),
+  session_users: z
+    .array(z.string().regex(/^[\w.-]+$/, 'a name of letters, digits, "_", "." and "-"'))
+    .optional()
+    .describe('the users whose clients keep one server connection for their whole session'),
   pool_size: z
     .int()
     .min(1)

@@ -28,6 +28,8 @@ export const configText = (
     auth_type: 'scram-sha-256',
     auth_file: files.users,
     pool_mode: 'transaction',
+    // As a simple query, it also drops the unnamed statement.
+    ...(pooler.reset && { server_reset_query: 'DISCARD ALL', server_reset_query_always: 1 }),
     default_pool_size: pooler.pool_size,
     max_client_conn: 5_000,
     ...(preparedProblem(version) === undefined && { max_prepared_statements: 200 }),
@@ -54,13 +56,14 @@ export const configText = (
           server_tls_ca_file: files.serverAuthority,
         }),
   };
+  const users = [...new Set(pooler.session_users)].map((name) => `${name} = pool_mode=session\n`).join('');
   return `[databases]
 * = host=${localHostOf(options)} port=${options.primary_port}
 
 [pgbouncer]
 ${Object.entries(settings)
   .map(([name, value]) => `${name} = ${value}\n`)
-  .join('')}`;
+  .join('')}${users && `\n[users]\n${users}`}`;
 };
 
 /** With a verifier it could log in only to a server that has the same salt, and so not after a cutover. */

@@ -41,7 +41,7 @@ local function ask(socket, kind, body)
   return readAnswer(socket)
 end
 
--- Returns the pooler's server connections. One that does not run has none, and starts with its usual lifetime.
+-- Returns the server connections that end with a transaction: not those of session_users. A pooler that does not run has none, and starts with its usual lifetime.
 local function setLifetime(seconds)
   local socket = core.tcp()
   socket:settimeout(2)
@@ -49,7 +49,12 @@ local function setLifetime(seconds)
     if not socket:connect("unix@" .. consolePath) then return {} end
     ask(socket, "", string.pack(">I4zzzzx", 3 << 16, "user", "pgbouncer", "database", "pgbouncer"))
     ask(socket, "Q", "SET server_lifetime = " .. seconds .. "\0")
-    return ask(socket, "Q", "SHOW SERVERS\0")
+    local modes, connections = {}, {}
+    for _, user in ipairs(ask(socket, "Q", "SHOW USERS\0")) do modes[user.name] = user.pool_mode end
+    for _, connection in ipairs(ask(socket, "Q", "SHOW SERVERS\0")) do
+      if modes[connection.user] ~= "session" then connections[#connections + 1] = connection end
+    end
+    return connections
   end)
   socket:close()
   return assert(ok and result, result)

@@ -1,7 +1,9 @@
 /** A pooler's users and TLS. On a member, what the option leaves out is as the database has it. Pure. */
 import { isLoopback } from '../../../config/values.ts';
+import { docPage } from '../../../model/remedies.ts';
 import { replicatedIn } from '../../../model/replicated.ts';
 import { type Credential, type SecretBundle, secretMatches } from '../../../model/secret.ts';
+import type { Objection } from '../../../model/switchover.ts';
 import { tlsSecretKeys, tlsSettingsOf } from '../../common/tls-option.ts';
 import { usersOf } from '../../postgresql/declared/options.ts';
 import { memberTlsMode } from '../../postgresql/desired-tls.ts';
@@ -87,6 +89,27 @@ export const loginsOf = (input: Pooled, secrets: SecretBundle) => {
   };
 };
 
+/** What the options let a client do to others, or to its user's limits. */
+export const poolerRisks = (input: Pooled): readonly Objection[] => {
+  const users = poolerUsers(input).map(({ name }) => name);
+  const database = ownDatabase(input);
+  const inClear =
+    database && tlsOf(input).mode !== 'require' && !isLoopback(bindOf(input.options))
+      ? usersOf(database.options).find(({ name, require_tls }) => require_tls && users.includes(name))
+      : undefined;
+  return [
+    input.pooler.reset === undefined && {
+      because:
+        "the pooler hands a server connection on as it is, so a client may run another's statement, or get its settings",
+      remedy: `set pooler.reset: true, after you have read ${docPage('postgresql/pooler')}`,
+    },
+    inClear !== undefined && {
+      because: `the option require_tls of ${inClear.name} ends at the pooler, which admits it without TLS`,
+      remedy: 'set pooler.tls: require',
+    },
+  ].filter((risk) => risk !== false);
+};
+
 export const poolerProblems = (input: Pooled): readonly string[] => {
   const [{ options, pooler }, listed] = [input, listedUsers(input.pooler)];
   const { mode, certificates, names, lifetime } = tlsOf(input);
@@ -98,6 +121,12 @@ export const poolerProblems = (input: Pooled): readonly string[] => {
       "pooler: name who may log in, as in users: [app]; their passwords are in this host's secret",
     ...listed.map(
       ({ name }) => nameProblem(name) !== undefined && `pooler.users: "${name}": ${nameProblem(name)}`,
+    ),
+    ...(pooler.session_users ?? []).map(
+      (name) =>
+        listed.length > 0 &&
+        !listed.some((user) => user.name === name) &&
+        `pooler.session_users: ${name} is not among pooler.users`,
     ),
     mode === 'off' && pooler.authority !== undefined && 'pooler.authority: has no effect without TLS',
     certificates !== 'own' &&
