@@ -90,6 +90,8 @@ export interface Foreground {
 export interface AgentConfig {
   /** Absent under systemd. */
   readonly foreground?: Foreground;
+  /** Nobody has approved it yet, so nothing that it names may be run, loaded or called. */
+  readonly isUnapproved?: true;
   readonly cluster: ClusterConfig;
   readonly secrets: SecretsConfig;
   readonly roles: RolesConfig;

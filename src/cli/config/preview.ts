@@ -1,4 +1,4 @@
-/** Works out on a member what a new stored configuration would cost, from what its services would then want. Changes nothing. */
+/** Works out on a member what a new stored configuration would cost, from what its services would then want. It changes nothing, and runs nothing that the file names. */
 import { turnsMs } from '../../cluster/restarts/wait.ts';
 import { newestVoters } from '../../cluster/voters/listed.ts';
 import { loadConfig } from '../../config/load.ts';
@@ -55,7 +55,8 @@ const restartsOf = (
 export const preview = async (ctx: CommandContext, file: SourceFile): Promise<ConfigPreview> => {
   const present = await loadConfig(ctx.paths.config, profiles);
   const { loaded, overridden, elsewhere } = await (await needStored(ctx, () => present.config)).admit(file);
-  const { agent, adapters } = await openAgent({ ...ctx, startupMs: commandStartupMs, candidate: loaded });
+  const candidate = { ...loaded, config: { ...loaded.config, isUnapproved: true as const } };
+  const { agent, adapters } = await openAgent({ ...ctx, startupMs: commandStartupMs, candidate });
   const { services, cycle, ports } = await agent.assembly(ctx.signal);
   const facts = await cycle.read(ctx.signal);
   const validators = { processes: adapters.processes, sql: ports.service.sql, packages: adapters.packages };

@@ -6,6 +6,7 @@ import { messageOf } from '../../lib/message.ts';
 import type { CallContext } from '../../model/call.ts';
 import { lastKnown, unknown } from '../../model/reading.ts';
 import { attempt, listIf, missingOf, unitOf, within } from '../common/observe.ts';
+import { unitPlaces } from '../common/places.ts';
 import { memberTlsMode, sslModeOf, tlsModeOf } from './desired-tls.ts';
 import { fileNames } from './edits.ts';
 import { missingPreloads } from './libraries.ts';
@@ -74,6 +75,13 @@ const binariesIn = async (
   return [{ bin, major: Number.parseInt(version, 10), version }];
 };
 
+/** A preview runs the programs of the option `bin` only if the server's unit does so already. */
+const namesUnapprovedPrograms = async (input: Input, files: ServicePorts['files']): Promise<boolean> => {
+  if (!input.config.isUnapproved || input.options.bin === undefined) return false;
+  const unit = await files.read(unitPlaces(input.service).unitPath);
+  return unit?.split(/[\s="']+/).includes(`${input.options.bin}/postgres`) !== true;
+};
+
 /** `major`: that of the data, if there is any. */
 export const findBinaries = async (
   input: Input,
@@ -83,6 +91,7 @@ export const findBinaries = async (
 ): Promise<Pick<Observed, 'binaries' | 'others'>> => {
   const wanted = input.options.version ?? major;
   const others: Binaries[] = [];
+  if (await namesUnapprovedPrograms(input, ports.files)) return { binaries: undefined, others };
   for (const bin of binFolders(input, wanted, process.env.PATH?.split(':') ?? [])) {
     for (const binaries of await binariesIn(bin, ports, ctx)) {
       if (binaries.major === (wanted ?? binaries.major)) return { binaries, others: [] };

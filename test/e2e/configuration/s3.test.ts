@@ -73,3 +73,13 @@ it('a change and its rollback each restart the service', async () => {
   expect(await agent(host(), 'config', 'rollback', '--yes')).toMatchObject({ code: 0 });
   expect(await greetings()).toEqual(['hello', 'welcome', 'hello']);
 });
+
+it('a preview runs no command of the file', async () => {
+  const waiting = `      wait_for: [{ command: [touch, /srv/ran] }]\n      checks: [{ command: [touch, /srv/ran] }]\n`;
+  await host().writeFile('/root/other.yaml', (await host().readFile('/root/shop.yaml')) + waiting);
+  expect(await agent(host(), 'config', 'apply', '/root/other.yaml')).toMatchObject({
+    code: 2,
+    stdout: expect.stringContaining('cost:'),
+  });
+  expect(await host().run(['ls', '/srv'])).not.toContain('ran');
+});

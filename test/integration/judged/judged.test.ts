@@ -50,7 +50,7 @@ describe.each([
       because: '',
     } as const;
     const files = [{ ...file, content: [lines.join('\n')] }];
-    const [want] = validationWant('mysql', options, dialect, files, emptyState);
+    const [want] = validationWant('mysql', options, dialect, files, { state: emptyState });
     if (want === undefined) throw new Error('nothing is to be judged');
     const step = {
       id: 's',
@@ -73,7 +73,7 @@ describe.each([
       record: async () => undefined,
     });
     const state = effect.record?.(emptyState) ?? emptyState;
-    const [answered] = validationWant('mysql', options, dialect, files, state);
+    const [answered] = validationWant('mysql', options, dialect, files, { state });
     return Object.fromEntries(
       (answered?.settings ?? []).flatMap(({ line, answer }) =>
         answer?.refused === undefined ? [] : [[line.split(' ')[0] ?? '', answer.refused]],

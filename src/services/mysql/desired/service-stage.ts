@@ -173,7 +173,7 @@ const setUp = (
   return [
     folder(dirname(dialect.configPath)),
     folder(dirname(dialect.unitPath)),
-    ...(observed.installed ? validationWant(input.service, input.options, dialect, files, facts.state) : []),
+    ...(observed.installed ? validationWant(input.service, input.options, dialect, files, facts) : []),
     // Before the package: installing it must neither make a database nor start a server.
     ...files,
     ...bootWants(dialect, confinementLines(observed, input.options.datadir)),

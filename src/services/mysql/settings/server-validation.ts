@@ -1,4 +1,5 @@
 /** Has the server's own binary validate the operator's settings: builds the command and interprets its output. Pure. */
+import type { Facts } from '../../../model/facts.ts';
 import { describeText } from '../../../model/secret.ts';
 import type { AgentState } from '../../../model/state.ts';
 import { validationNote } from '../../../model/validation-note.ts';
@@ -98,20 +99,25 @@ const validatedSetting = (service: string, key: string, line: string, note: Note
 const lineOf = (key: string, lines: readonly string[]): string | undefined =>
   lines.findLast((line) => /^[\w-]+/.exec(line)?.[0] === variableName(key));
 
+/** These choose where the server's program finds a library, which it loads even to print its help. MariaDB takes a prefix of a name. */
+const loadsCode = /^(\w+_)?(plugin_d|based|wsrep_pro)/;
+
 /** The want that validates the settings. It takes their lines from the file that is about to be written. */
 export const validationWant = (
   service: string,
   { settings, datadir, socket }: MysqlOptions,
   dialect: Dialect,
   files: readonly FileWant[],
-  state: AgentState,
+  { state, isPreview }: Pick<Facts, 'state' | 'isPreview'>,
 ): readonly ValidationWant[] => {
   const file = files.find(({ path }) => path === dialect.configPath);
   const lines = file === undefined ? [] : describeText(file.content).split('\n');
   const note = noteOf(service, state);
   const toValidate = Object.keys(settings).flatMap((key) => {
     const line = lineOf(key, lines);
-    return line === undefined ? [] : [validatedSetting(service, key, line, note)];
+    return line === undefined || (isPreview && loadsCode.test(settingOf(line).name))
+      ? []
+      : [validatedSetting(service, key, line, note)];
   });
   if (toValidate.length === 0) return [];
   const names = toValidate.map(({ line }) => `'${settingOf(line).name}'`).join(', ');

@@ -24,7 +24,7 @@ const judged = (
   const file = { kind: 'file', path: dialects[name].configPath, mode: 0, owner: '', group: '' } as const;
   const state = { ...emptyState, notes: { 'mysql.judged': { lines, said, known } } };
   const files = [{ ...file, content: [lines.join('\n')], because: '' }];
-  return validationWant('mysql', optionsSchema.parse({ settings }), dialects[name], files, state)[0];
+  return validationWant('mysql', optionsSchema.parse({ settings }), dialects[name], files, { state })[0];
 };
 const refused = (...args: Parameters<typeof judged>) =>
   Object.fromEntries(
