@@ -21,6 +21,7 @@ import { checkVersion, offeredRelease, type ServerRelease } from '../packages.ts
 import { type Asked, askedAt } from './ask.ts';
 import { inspect } from './inspect.ts';
 import { unpackRelease } from './programs.ts';
+import { placeForPrograms } from './programs-place.ts';
 import { type CheckRequest, type Lap, programBytes, stopwatch } from './rehearsal.ts';
 import type { CheckReport, Finding } from './report.ts';
 import { type Version, versionUnder } from './servers.ts';
@@ -143,10 +144,16 @@ const rehearse = async (
   const place = { ...restore, sql, cluster, host, scratch, remedy, by: 'person' } as const;
   const name = `hostkeel-check-${markOf(host)}-`;
   await removeVerifyLeftovers(scratch, place);
-  for (const path of await leftoversIn(scratch, name, like)) await rm(path, { recursive: true, force: true });
+  const removeLeftovers = async (parent: string): Promise<void> => {
+    for (const path of await leftoversIn(parent, name, like))
+      await rm(path, { recursive: true, force: true });
+  };
+  await removeLeftovers(scratch);
   const dataBytes = steps.reduce((sum, { log }) => sum + log.dataBytes, manifest.dataBytes + programBytes);
   await checkRoom({ id: manifest.id, dataBytes }, { directory: scratch, remedy });
-  const top = join(scratch, `${name}${randomBytes(3).toString('hex')}`);
+  const parent = await placeForPrograms(scratch);
+  await removeLeftovers(parent);
+  const top = join(parent, `${name}${randomBytes(3).toString('hex')}`);
   const work = join(top, 'work');
   const old = versionUnder(manifest.dialect, [], work);
   const live = askedAt(sql, own.settings.server.socket, signal);

@@ -1,5 +1,5 @@
 /** `agent upgrade --check` for PostgreSQL: rehearses the move into a new major version on a restored backup, beside the live server. */
-import { join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import type { BackupOptions } from '../../../backup/backups.ts';
 import { findRepository } from '../../../backup/open.ts';
 import {
@@ -17,6 +17,7 @@ import { makeDirectoryFor } from '../../../backup/runner/scratch.ts';
 import { mkdir, rm } from '../../../host/files/guarded.ts';
 import { OperatorError } from '../../../model/errors.ts';
 import { listDatabases } from '../../../moving-in/postgresql/preflight.ts';
+import { placeForPrograms } from '../programs-place.ts';
 import { type CheckRequest, type Lap, programBytes, stopwatch } from '../rehearsal.ts';
 import type { CheckReport } from '../report.ts';
 import { copySchema, copyTables, inspect, type Servers } from './move.ts';
@@ -94,7 +95,11 @@ export const checkMajorUpgrade = (
       id: backup,
       line: { dataBytes = 0 },
     } = restore.backup;
-    const [top, directory] = [`${restore.directory}.programs`, `${restore.directory}.new`];
+    const top = join(
+      await placeForPrograms(dirname(restore.directory)),
+      `${basename(restore.directory)}.programs`,
+    );
+    const directory = `${restore.directory}.new`;
     const clear = async (): Promise<void> => {
       await discard(restore);
       for (const path of [top, directory]) await rm(path, { recursive: true, force: true, maxRetries: 10 });
