@@ -54,9 +54,9 @@ const optionWords = ({ name, value = '', choices }: OptionSpec, { options }: Com
     return `--${name} ${isShown ? shellWord(given) : hidden}`;
   });
 
-/** Actions, names and paths. Whatever follows another word is meant for another program. */
+/** Actions, names such as `orders@shop`, and paths. Whatever follows another word is meant for another program. */
 export const argumentWords = (args: readonly string[], most = args.length): readonly string[] => {
-  const end = args.findIndex((word, at) => at >= most || !/^[\w./][\w./-]*$/.test(word));
+  const end = args.findIndex((word, at) => at >= most || !/^[\w./][\w./-]*(@[\w.-]+)?$/.test(word));
   return end === -1 ? args : [...args.slice(0, end), hidden];
 };
 

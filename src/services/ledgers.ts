@@ -115,7 +115,10 @@ export const giveUpLedgers = async (request: LedgersRequest): Promise<LedgersAns
   const found = await survey(request, ledgers);
   const [{ lost, unreachable }, lines] = [found, surveyLines(found, nameOf)];
   if (lost.length === 0 && unreachable.length > 0) throw nothingLost(found, ledgers);
-  if (lost.length > 0 && !request.isConfirmed)
+  // Even with nothing lost, giving up changes the cluster's record of losses. A caller who may only look gets no further than this.
+  if (lost.length === 0 && !request.isConfirmed)
+    return { ...found, stillListing: [], result: 'done', lines: [...lines, '', 'Gave up 0 ledgers.'] };
+  if (!request.isConfirmed)
     return { ...found, result: 'planned', lines: [...lines, ...consequenceLines(lost, namespacesOf(lost))] };
   const stillListing = await giveUp({ ...ledgers, unload }, lost);
   await request.wake();
