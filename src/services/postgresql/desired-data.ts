@@ -7,11 +7,13 @@ import { textFile } from '../common/desired-files.ts';
 import { markerName } from '../common/marker.ts';
 import { ownerOf } from '../common/places.ts';
 import { refuse, waitFor } from '../common/wants.ts';
+import { limitSettings } from './cluster/program.ts';
 import { listed } from './desired-software.ts';
 import { fileNames } from './edits.ts';
 import type { DataMarker, Disk, Observed } from './observed.ts';
 import { type Input, superuser } from './options.ts';
 import { type Binaries, placesOf } from './places.ts';
+import { asked } from './settings.ts';
 import { creationOn } from './tuning.ts';
 
 export type DataOwnership =
@@ -90,8 +92,8 @@ export const versionRefusal = (
  * initdb that has outlived its agent. The agent writes the settings files afterwards.
  */
 const initScript = `set -eu
-folder=$1 new=$1/.hostkeel-new
-shift
+folder=$1 new=$1/.hostkeel-new limits=$2
+shift 2
 marker=$(cat)
 exec 9<"$folder"
 flock 9
@@ -99,6 +101,8 @@ flock 9
 rm -rf "$new"
 "$@" --pgdata="$new" >/dev/null
 cd "$new"
+# A member starts as a standby, which needs at least the limits that its data has recorded. initdb records its own.
+[ -z "$limits" ] || "\${1%/*}/postgres" --single -D . $limits template1 </dev/null >/dev/null || :
 rm ${fileNames.settings} ${fileNames.hba} ${fileNames.ident}
 printf '%s\\n' "$marker" >${markerName}
 sync ${markerName} .
@@ -135,6 +139,9 @@ export const createWants = (input: Input, facts: Facts, { bin }: Binaries): read
     id: uniqueOf(facts, data).toString('hex'),
     ...creationOn(input, facts.host),
   };
+  const limits = Object.entries(asked(input))
+    .filter(([name, value]) => limitSettings.includes(name) && /^\d+$/.test(String(value)))
+    .map(([name, value]) => `--${name}=${value}`);
   const initdb = [`${bin}/initdb`, `--username=${superuser}`, '--auth=reject', '--data-checksums'];
   return [
     script,
@@ -143,7 +150,15 @@ export const createWants = (input: Input, facts: Facts, { bin }: Binaries): read
       step: {
         id: `${service}/command.run/initdb`,
         kind: 'command.run',
-        argv: ['/bin/sh', script.path, folder, ...initdb, '--encoding=UTF8', `--locale=${options.locale}`],
+        argv: [
+          '/bin/sh',
+          script.path,
+          folder,
+          limits.join(' '),
+          ...initdb,
+          '--encoding=UTF8',
+          `--locale=${options.locale}`,
+        ],
         ...as,
         input: [JSON.stringify(marker)],
         directory: '/',

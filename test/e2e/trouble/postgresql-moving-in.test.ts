@@ -29,7 +29,7 @@ vi.setConfig({ testTimeout: 600_000 });
 const address = '10.77.0.30';
 const yaml = hurried(
   `${postgresqlYaml}      source: { hosts: [${address}] }
-      settings: { wal_level: logical }
+      settings: { wal_level: logical, max_connections: 60 }
       users: { client: {} }
 `,
   'cycle: 6s',
@@ -107,6 +107,7 @@ it('names a table without a key, and follows once the remedy is typed', async ()
   expect(await sql(plain, 'SELECT count(*) FROM pg_replication_slots')).toBe('0');
   await sql(plain, remedy, 'shop');
   await untilAnswered(primary, ['status'], 0, `follows ${address}`);
+  for (const host of cluster.hosts) expect(await sql(host, 'SHOW max_connections')).toBe('60');
   expect(await refusalOf(primary)).toContain('permission denied for database');
 });
 
