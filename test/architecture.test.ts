@@ -267,6 +267,13 @@ describe('architecture', () => {
     expect(valueImports(deciding, without(files('host/', 'providers/'), files('.*/port.ts')))).toEqual([]);
   });
 
+  it("PostgreSQL's moves query an application's relations only through readAsOwner, because even a plan runs its owner's code", () => {
+    const byName =
+      /\b(FROM|JOIN|INTO|UPDATE|COPY)\s+(ONLY\s+)?(\$\{(?!(relations|moved|slot|catalog|clientsIn|identifier\(role\))\W)|%[\d$]*[sI](?!`|'\s*,))|query_to_xml/;
+    expect(containing(files('moving-in/postgresql/', 'services/postgresql/forecast/'), byName)).toEqual([]);
+    expect(containing(files('host/sql/postgres-owner'), byName)).toHaveLength(1);
+  });
+
   it('every file opens with its purpose', () => {
     expect(outside('.*/port.ts').filter((file) => !/^(#!.*\n)?\/[/*]/.test(textOf(file)))).toEqual([]);
   });

@@ -21,7 +21,7 @@ export interface Comparison {
   /** These stand in the way of a cutover. */
   readonly differences: readonly Difference[];
   readonly accepted?: readonly Difference[];
-  /** Variables that differ in a standby of release 0.3.0. */
+  /** What the release that formed the standby did not compare. */
   readonly warnings?: readonly Difference[];
 }
 

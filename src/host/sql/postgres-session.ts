@@ -14,6 +14,7 @@ export interface PostgresSession {
   readonly ask: <Row = unknown>(...statements: readonly Statement[]) => Promise<readonly Row[]>;
   /** The first value of that, if there is a row. */
   readonly value: <Value>(...statements: readonly Statement[]) => Promise<Value | undefined>;
+  readonly isInTransaction: () => boolean;
 }
 
 /** Over TCP without `tls`, the connection is encrypted if the server offers that. */
@@ -53,6 +54,7 @@ const sessionOn = (client: Client, endpoint: PostgresEndpoint): PostgresSession 
   return {
     ask,
     value: async (...statements) => Object.values((await ask<object>(...statements))[0] ?? {})[0],
+    isInTransaction: () => client.getTransactionStatus() !== 'I',
   };
 };
 

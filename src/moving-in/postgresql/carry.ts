@@ -1,46 +1,92 @@
 /** What logical replication leaves out: the values of sequences, materialized views, and the planner's statistics. */
+
+import { readAsOwner } from '../../host/sql/postgres-owner.ts';
 import type { PostgresSession } from '../../host/sql/postgres-session.ts';
 import { messageOf } from '../../lib/message.ts';
-import { literal } from '../../lib/postgresql-quote.ts';
 import { OperatorError } from '../../model/errors.ts';
 import { isAccepted } from '../accept.ts';
 import { relations } from './catalog.ts';
 import { batches, column, type Move, type Pair } from './side.ts';
 
-/** The arguments of setval, by name. pg_sequences lacks the value of one that was restarted. */
-const readSequences = async (session: PostgresSession): Promise<ReadonlyMap<string, string>> => {
-  const values = new Map<string, string>();
-  for (const some of batches(await column(session, `SELECT name FROM ${relations} WHERE relkind = 'S'`))) {
-    const query = some
-      .map((name) => `SELECT ${literal(name)} AS name, last_value || ', ' || is_called AS value FROM ${name}`)
-      .join(' UNION ALL ');
-    for (const { name, value } of await session.ask<{ name: string; value: string }>(query))
-      values.set(name, value);
-  }
+interface Sequence {
+  readonly oid: number;
+  readonly name: string;
+  readonly owner: number;
+}
+
+const listSequences = (session: PostgresSession): Promise<readonly Sequence[]> =>
+  session.ask<Sequence>(`SELECT oid, name, relowner AS owner FROM ${relations} WHERE relkind = 'S'`);
+
+/** By OID. A sequence that has given out no number since its start or restart has no entry. */
+const lastValues = async (session: PostgresSession, sequences: readonly Sequence[]) => {
+  const values = new Map<number, bigint>();
+  for (const some of batches(sequences))
+    for (const { id, last } of await session.ask<{ id: number; last: string | null }>(
+      `SELECT id, pg_sequence_last_value(id) AS last FROM unnest('{${some.map(({ oid }) => oid).join()}}'::oid[]) AS id`,
+    ))
+      if (last !== null) values.set(id, BigInt(last));
   return values;
 };
 
-export const carrySequences = async ({ from, to }: Pair): Promise<void> => {
-  const [theirs, ours] = await Promise.all([readSequences(from), readSequences(to)]);
-  const due = [...theirs].filter(([name, value]) => ours.has(name) && ours.get(name) !== value);
-  await to.ask(
-    ...batches(due).map(
-      (some) => `SELECT ${some.map(([name, value]) => `setval(${literal(name)}, ${value})`).join()}`,
-    ),
-  );
+/** By OID: the last two arguments of setval. */
+const readStates = async (session: PostgresSession, sequences: readonly Sequence[]) => {
+  const states = new Map<number, string>();
+  for (const some of [...Map.groupBy(sequences, ({ owner }) => owner).values()].flatMap(batches))
+    for (const { id, last, called } of await readAsOwner<{ id: string; last: string; called: boolean }>(
+      session,
+      some.map(({ name }) => name),
+      'SELECT tableoid AS id, last_value::text AS last, is_called AS called FROM owned',
+    ))
+      states.set(Number(id), `${BigInt(last)}, ${called === true}`);
+  return states;
+};
+
+/** `which`: only a query of the sequence itself shows where an unused one begins, and that is too costly for every pass. */
+export const carrySequences = async ({ from, to }: Pair, which: 'used' | 'all'): Promise<void> => {
+  const [theirs, ours] = await Promise.all([listSequences(from), listSequences(to)]);
+  const [given, taken] = await Promise.all([lastValues(from, theirs), lastValues(to, ours)]);
+  const unused = await readStates(from, which === 'all' ? theirs.filter(({ oid }) => !given.has(oid)) : []);
+  const copies = new Map(ours.map(({ name, oid }) => [name, oid]));
+  const due = theirs.flatMap(({ name, oid }) => {
+    const [copy, last] = [copies.get(name), given.get(oid)];
+    if (copy === undefined || (last !== undefined && last === taken.get(copy))) return [];
+    const state = last === undefined ? unused.get(oid) : `${last}, true`;
+    return state === undefined ? [] : `setval('${copy}', ${state})`;
+  });
+  await to.ask(...batches(due).map((some) => `SELECT ${some.join()}`));
 };
 
 /** Without the source, a sequence goes beyond the values of each column that it feeds. */
 export const advanceSequences = async (session: PostgresSession): Promise<void> => {
-  const statements = await column(
-    session,
-    `SELECT format('SELECT setval(%1$L, top) FROM (SELECT %4$s(%2$I)::int8 AS top FROM %3$s) AS used, %1$s WHERE top %5$s last_value AND top BETWEEN %6$s AND %7$s',
-      seqrelid::regclass, attname, attrelid::regclass, CASE WHEN seqincrement > 0 THEN 'max' ELSE 'min' END, CASE WHEN seqincrement > 0 THEN '>=' ELSE '<=' END, seqmin, seqmax)
+  const uses = await session.ask<
+    Omit<Sequence, 'owner'> & {
+      relations: string[];
+      attribute: string;
+      ascends: boolean;
+      least: string;
+      most: string;
+    }
+  >(
+    `SELECT seqrelid AS oid, seqrelid::regclass AS name, quote_ident(attname) AS attribute, seqincrement > 0 AS ascends, seqmin AS least, seqmax AS most,
+      ARRAY(WITH RECURSIVE tree (id) AS (SELECT attrelid UNION SELECT inhrelid FROM pg_inherits JOIN tree ON inhparent = id)
+        SELECT id::regclass::text FROM tree JOIN pg_class ON oid = id WHERE relkind = 'r') AS relations
     FROM (SELECT objid, refobjid, refobjsubid FROM pg_depend WHERE classid = 'pg_class'::regclass AND refclassid = classid
       UNION SELECT refobjid, adrelid, adnum FROM pg_depend JOIN pg_attrdef d ON classid = 'pg_attrdef'::regclass AND d.oid = objid) AS fed (seqrelid, attrelid, attnum)
     JOIN pg_sequence USING (seqrelid) JOIN pg_attribute USING (attrelid, attnum) WHERE atttypid = ANY ('{int2,int4,int8,numeric}'::regtype[])`,
   );
-  await session.ask(...statements);
+  for (const { oid, name, relations: tables, attribute, ascends, least, most } of uses)
+    for (const table of tables) {
+      const [used] = await readAsOwner<{ top: string | null }>(
+        session,
+        [table],
+        `SELECT ${ascends ? 'max' : 'min'}(${attribute})::int8::text AS top FROM owned`,
+      );
+      if (!used?.top) continue;
+      const top = BigInt(used.top);
+      const isBehind = `SELECT FROM owned WHERE ${top} ${ascends ? '>=' : '<='} last_value AND ${top} BETWEEN ${least} AND ${most}`;
+      if ((await readAsOwner(session, [name], isBehind)).length > 0)
+        await session.ask(`SELECT setval('${oid}', ${top})`);
+    }
 };
 
 /** Each comes after those that it reads, also through plain views. */

@@ -1,5 +1,7 @@
 /** Lists a database's objects in a form that is the same in PostgreSQL 13 and all later versions. */
 import type { PostgresSession } from '../../host/sql/postgres-session.ts';
+import { movePrefix } from '../../services/postgresql/source/names.ts';
+import { column } from './side.ts';
 
 /** One property of a named object. */
 export interface Entry {
@@ -64,6 +66,33 @@ const entries = `
 export const readSchema = (session: PostgresSession): Promise<readonly Entry[]> =>
   session.ask<Entry>(`WITH c AS MATERIALIZED (SELECT * FROM ${relations})
     SELECT current_database() || '.' || name AS name, part, md5(definition) AS definition FROM (${entries}) AS found (name, part, definition)`);
+
+/** The catalogs of the objects that `readSchema` leaves out. The server's own have OIDs below 16384. */
+const otherCatalogs =
+  `pg_am pg_cast pg_collation pg_conversion pg_event_trigger pg_foreign_data_wrapper pg_foreign_server pg_language
+  pg_opclass pg_operator pg_publication pg_publication_rel pg_statistic_ext pg_transform pg_ts_config pg_ts_dict`.split(
+    /\s+/,
+  );
+
+/** Their names, such as `publication/cdc`. An object that is a part of another, as a range type's cast is, does not count. */
+const objectsIn = (catalogs: readonly string[]): string => `
+  SELECT replace(type, ' ', '-') || '/' || identity FROM (${catalogs.map((catalog) => `SELECT tableoid, oid FROM ${catalog}`).join(' UNION ALL ')}) AS found,
+    pg_identify_object(tableoid, oid, 0)
+  WHERE oid >= 16384 AND identity !~ '${movePrefix}' AND (schema IS NULL OR to_regnamespace(schema) IN ${schemas})
+    AND NOT EXISTS (SELECT FROM pg_depend WHERE (classid, objid) = (found.tableoid, found.oid) AND deptype IN ('e', 'i'))`;
+
+/** The objects that are compared by their names alone. */
+export const readOtherObjects = (session: PostgresSession): Promise<readonly Entry[]> =>
+  session.ask<Entry>(`SELECT current_database() || '.' || name AS name, '' AS part, '' AS definition
+    FROM (${objectsIn(otherCatalogs)}) AS objects (name)`);
+
+/** What people have created in this database, for a message. */
+export const applicationObjects = (session: PostgresSession): Promise<readonly string[]> =>
+  column(
+    session,
+    `${objectsIn([...otherCatalogs, 'pg_extension', 'pg_proc'])} UNION SELECT name FROM ${relations}
+      EXCEPT SELECT 'extension/plpgsql' ORDER BY 1`,
+  );
 
 /** Changes when something appears that can hold data, and is quick. */
 export const schemaStamp = (session: PostgresSession) =>

@@ -26,6 +26,8 @@ const closureSchema = z.object({
   /** The other side's name. */
   follows: z.string(),
   access: z.array(accessSchema).readonly(),
+  /** Its preflight has taken stock of the whole source. A standby that release 0.4.0 has begun is only warned of what that finds. */
+  tookStock: z.literal(true).optional(),
 });
 
 export type Access = z.output<typeof accessSchema>;

@@ -1,10 +1,12 @@
 /** Compares the two sides while one takes writes. */
+
+import { readAsOwner } from '../../host/sql/postgres-owner.ts';
 import type { PostgresSession } from '../../host/sql/postgres-session.ts';
 import { messageOf } from '../../lib/message.ts';
 import { literal } from '../../lib/postgresql-quote.ts';
 import { OperatorError } from '../../model/errors.ts';
 import type { Difference } from '../report.ts';
-import { readSchema } from './catalog.ts';
+import { readOtherObjects, readSchema } from './catalog.ts';
 import { differencesOf } from './differences.ts';
 import { catchesUp, publishedOn, tablesOf } from './link.ts';
 import { listDatabases } from './preflight.ts';
@@ -16,6 +18,12 @@ export const schemaDifferences = async (
   { from, to }: Pair,
 ): Promise<readonly Difference[]> =>
   differencesOf(...(await Promise.all([readSchema(from), readSchema(to)])), name);
+
+export const otherDifferences = async (
+  { to: { name } }: Direction,
+  { from, to }: Pair,
+): Promise<readonly Difference[]> =>
+  differencesOf(...(await Promise.all([readOtherObjects(from), readOtherObjects(to)])), name);
 
 /** `servers`: sessions in the database postgres. */
 export const serverDifferences = async (
@@ -35,11 +43,11 @@ export const serverDifferences = async (
     ),
 ];
 
-/** How long writers of a table may have to wait, ms: for earlier writers to end, and for their rows to arrive. */
-const lockMs = { taking: 500, holding: 1_500 };
+/** How long writers of a table may have to wait, ms: for earlier writers to end, and for their rows to arrive. `maintenance` is not their wait. */
+const lockMs = { taking: 500, holding: 1_500, maintenance: 3_000 };
 const attempts = 5;
 
-const snapshot = 'BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SELECT';
+const snapshot = 'BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT';
 
 /** Leaves both sessions in a snapshot with the same commits to this table, or says why it could not. */
 const takeSnapshots = async (
@@ -50,7 +58,10 @@ const takeSnapshots = async (
 ): Promise<string | undefined> => {
   const behind = 'the standby is too far behind';
   try {
-    await locker.ask(`BEGIN; SET LOCAL lock_timeout = ${lockMs.taking}; SET LOCAL idle_in_transaction_session_timeout = ${2 * lockMs.holding};
+    // The first lock holds up no writer, so it can wait until an autovacuum yields, which that does after deadlock_timeout.
+    await locker.ask(`BEGIN; SET LOCAL idle_in_transaction_session_timeout = ${2 * lockMs.holding};
+      SELECT set_config('lock_timeout', (setting::int + ${lockMs.maintenance})::text, true) FROM pg_settings WHERE name = 'deadlock_timeout';
+      LOCK TABLE ONLY ${table} IN SHARE UPDATE EXCLUSIVE MODE; SET LOCAL lock_timeout = ${lockMs.taking};
       LOCK TABLE ONLY ${table} IN SHARE MODE`);
     if (!(await catchesUp(move, pair, lockMs.holding))) return behind;
     await Promise.all([pair.from.ask(snapshot), pair.to.ask(snapshot)]);
@@ -89,8 +100,10 @@ const rowDifference = async (
   const row = `ROW(${(await columnsOn(pair.from)).filter((name) => present.includes(name)).join()})::text COLLATE "C"`;
   const [theirs, ours] = await Promise.all(
     [pair.from, pair.to].map(async (session) => {
-      const [found] = await session.ask<{ count: string; sum: string }>(
-        `SELECT count(*), sum(hashtextextended(${row}, 0)) FROM ONLY ${table}`,
+      const [found] = await readAsOwner<{ count: string; sum: string }>(
+        session,
+        [table],
+        `SELECT count(*)::text, sum(hashtextextended(${row}, 0))::text FROM owned`,
       );
       await session.ask('COMMIT');
       return found;

@@ -1,6 +1,13 @@
 /** Names what differs between two lists of objects. Pure. */
 import type { Difference } from '../report.ts';
 import type { Entry } from './catalog.ts';
+import type { Obstacle } from './side.ts';
+
+export const asDifference = ({ name, because, remedy }: Obstacle): Difference => ({
+  name,
+  kind: 'missing',
+  because: `${because} (${remedy})`,
+});
 
 const keyOf = ({ name, part }: Entry): string => `${name}\0${part}`;
 

@@ -6,12 +6,14 @@ import { identifier, literal } from '../../lib/postgresql-quote.ts';
 import { OperatorError } from '../../model/errors.ts';
 import { superuserSession } from '../../model/postgresql-session.ts';
 import { describeText } from '../../model/secret.ts';
+import { carrySequences } from './carry.ts';
 import { isBlank } from './catalog.ts';
 import { atOnce, type Closure, databasesOf, noteClosure, readAccess, shutOut } from './closure.ts';
 import { conninfoTo, createSlot, publish, readSubscription, subscribe } from './link.ts';
-import { listDatabases, type SourceDatabase } from './preflight.ts';
+import { ownersCode } from './owners-code.ts';
+import { listDatabases, type SourceDatabase, unaccepted } from './preflight.ts';
 import { copyGlobals, copyPasswords, createRoles } from './roles.ts';
-import { column, conninfoValue, type Move, type Pair, withPair } from './side.ts';
+import { column, conninfoValue, type Move, type Pair, refusalOf, withPair } from './side.ts';
 
 const createDatabase = ({
   name,
@@ -28,12 +30,22 @@ const createDatabase = ({
     rules && `ICU_RULES ${literal(rules)}`,
   ].join(' ');
 
-/** Arguments: the programs' folder, both connections, the schemas to leave out. A change of schema may be waiting behind the dump's locks. */
+/** Arguments: the programs' folder, both connections, the schemas to leave out, the snapshot. A change of schema may be waiting behind the dump's locks. */
 const schemaScript = `set -o pipefail
-PGOPTIONS= "$1/pg_dump" -w --format=custom --schema-only --no-subscriptions --lock-wait-timeout=10s --exclude-schema="$4" --dbname="$2" |
+PGOPTIONS= "$1/pg_dump" -w --format=custom --schema-only --no-subscriptions --lock-wait-timeout=10s --exclude-schema="$4" --snapshot="$5" --dbname="$2" |
   "$1/pg_restore" -w --single-transaction --no-tablespaces --dbname="$3"`;
 
-const copySchema = async (move: Move, { database, to }: Pair): Promise<void> => {
+/** Returns a snapshot whose schema has no code that nobody has accepted. It lasts until the session's transaction ends. */
+const trustedSnapshot = async (move: Move, { database, from }: Pair, closure: Closure): Promise<string> => {
+  const snapshot = await from.value<string>(
+    'BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SELECT pg_export_snapshot()',
+  );
+  const [code] = closure.tookStock ? unaccepted(move, await ownersCode(from, database)) : [];
+  if (code !== undefined) throw new OperatorError('refused', code.because, code.remedy);
+  return snapshot ?? '';
+};
+
+const copySchema = async (move: Move, { database, to }: Pair, snapshot: string): Promise<void> => {
   const [socket = '', port] = await column(
     to,
     "SELECT current_setting(unnest('{unix_socket_directories,port}'::text[]))",
@@ -44,8 +56,20 @@ const copySchema = async (move: Move, { database, to }: Pair): Promise<void> => 
     describeText(conninfoTo(move.source, database)),
     own,
     database === 'postgres' ? 'pg_catalog|hostkeel*' : 'pg_catalog',
+    snapshot,
   ];
-  const result = await runChild(['bash', '-c', schemaScript, 'schema', ...argv], {
+  const { uid, gid } = move.account;
+  const asServer = [
+    'env',
+    '--chdir=/',
+    'setpriv',
+    `--reuid=${uid}`,
+    `--regid=${gid}`,
+    '--init-groups',
+    '--no-new-privs',
+    '--',
+  ];
+  const result = await runChild([...asServer, 'bash', '-c', schemaScript, 'schema', ...argv], {
     env: { PGOPTIONS: `${superuserSession} -c session_replication_role=replica` },
     signal: move.signal,
     deadlineMs: Number.POSITIVE_INFINITY,
@@ -86,13 +110,15 @@ export const fill = async (
   // All schemas come first: while one fails, no slot keeps WAL on the source.
   await eachDatabase(async (pair) => {
     move.doing(`it copies the schema of ${pair.database}`);
-    if (await isBlank(pair.to)) await copySchema(move, pair);
+    if (await isBlank(pair.to)) await copySchema(move, pair, await trustedSnapshot(move, pair, closure));
   });
   await eachDatabase(async ({ database, from, to }) => {
     move.doing(`it creates a slot in ${database}, once the source's open transactions have ended`);
     await publish(move, from, []);
     if ((await readSubscription(move, to, database)) === undefined)
       await to.ask(...subscribe(move, move.source, database));
+    // A sequence that has changed since may refuse the value. The comparison then names it.
+    await refusalOf(carrySequences({ database, from, to }, 'all'));
     await from.ask('SET lock_timeout = 0');
     await createSlot(move, from, database);
   });

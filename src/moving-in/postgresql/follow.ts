@@ -46,6 +46,7 @@ export const begin = (move: Move, own: PostgresSession): Promise<readonly Object
         phase: 'filling',
         follows: move.source.name,
         access: await readAccess(source, databases),
+        tookStock: true,
       };
       await atOnce(own, beginClosure(closure));
     }

@@ -9,11 +9,11 @@ import { messageOf } from '../../lib/message.ts';
 import { again, poll } from '../../lib/poll.ts';
 import { shellWord } from '../../lib/shell.ts';
 import { OperatorError } from '../../model/errors.ts';
-import { adminKey } from '../../model/source.ts';
 import type { Objection } from '../../model/switchover.ts';
 import { routerNoticeMs } from '../../model/verdict.ts';
 import { replicator } from '../../services/postgresql/cluster/places.ts';
 import { isAccepted } from '../accept.ts';
+import { adminObjections, hasAdmin, needsAdmin } from './admin-rights.ts';
 import { carrySequences, materializedViews, refresh } from './carry.ts';
 import { schemaStamp } from './catalog.ts';
 import {
@@ -30,7 +30,8 @@ import {
 import { catchesUp, createSlot, publish, publishedOn, subscribe, tablesOf, unsubscribe } from './link.ts';
 import { workerObjections } from './preflight.ts';
 import { admitWayBack } from './roles.ts';
-import { column, type Direction, inDatabase, type Move, type Pair } from './side.ts';
+import { column, type Direction, inDatabase, type Move, majorOf, type Pair } from './side.ts';
+import { unpublishable } from './unmovable.ts';
 
 export interface HandOver {
   readonly move: Move;
@@ -52,8 +53,6 @@ const closureOf = async ({ move, direction, servers }: HandOver): Promise<Closur
   access: await readAccess(servers.from, direction.databases),
 });
 
-const needsAdmin = `give the secret the key ${adminKey}, with the source's administrator`;
-
 const preparedIn = async ({ direction, servers }: HandOver): Promise<readonly Objection[]> =>
   (
     await column(
@@ -69,6 +68,8 @@ const preparedIn = async ({ direction, servers }: HandOver): Promise<readonly Ob
 export const rehearse = async (handOver: HandOver) => {
   const { move, direction, servers } = handOver;
   const { from, databases } = direction;
+  const lacking = await adminObjections(move, databases);
+  if (lacking.length > 0) return { writers: [], objections: lacking };
   let writers: readonly string[];
   try {
     const closure = await closureOf(handOver);
@@ -87,8 +88,11 @@ export const rehearse = async (handOver: HandOver) => {
     canEnd: boolean;
   }>(`SELECT DISTINCT usename AS role,
     pg_has_role(usesysid, 'USAGE') OR pg_has_role('pg_signal_backend', 'USAGE') AS "canEnd" FROM ${clientsIn(databases)}`);
+  const toEndThem = hasAdmin(move)
+    ? `on the source: GRANT pg_signal_backend TO ${await servers.from.value('SELECT quote_ident(current_user)')}`
+    : needsAdmin;
   const objections = connected.flatMap(({ role, canEnd }): readonly Objection[] => {
-    if (!canEnd) return [{ because: `the sessions of ${role} cannot be ended`, remedy: needsAdmin }];
+    if (!canEnd) return [{ because: `the sessions of ${role} cannot be ended`, remedy: toEndThem }];
     return writers.includes(role) && !isAccepted({ name: `sessions/${role}` }, move.accepted)
       ? [
           {
@@ -109,6 +113,8 @@ const prepareWayBack = async ({ move, direction, servers, pairs }: HandOver): Pr
   if (isLeaving) await admitWayBack(move, servers.to, direction.databases);
   for (const { database, from, to } of pairs) {
     const present = new Set(await tablesOf(to));
+    // The comparison has named these, and a person has accepted that.
+    for (const { name } of await unpublishable(to, await majorOf(to))) present.delete(name);
     const tables = (await publishedOn(move, from)).filter((table) => present.has(table));
     await inDatabase(move, isLeaving ? move.own : move.source, database, (owner) =>
       publish(move, owner, tables),
@@ -118,7 +124,7 @@ const prepareWayBack = async ({ move, direction, servers, pairs }: HandOver): Pr
       throw new OperatorError(
         'refused',
         `the way back cannot be set up: ${messageOf(error)}`,
-        `let the source reach this cluster's port, and ${needsAdmin}; or add --accept way-back`,
+        "let the source reach this cluster's port; or add --accept way-back",
       );
     });
   }
@@ -204,7 +210,7 @@ export const handOverWrites = async (handOver: HandOver, stamps: string, waitMs:
     if ((await stampsOf(pairs)) !== stamps) throw refused('the schema has changed during the cutover');
     if (!(await allCatchUp(limited, limits.closed / 2)))
       throw refused('the last transactions did not arrive in time');
-    await Promise.all(pairs.map(carrySequences));
+    await Promise.all(pairs.map((pair) => carrySequences(pair, 'all')));
     if (hasWayBack(handOver))
       await Promise.all(pairs.map(({ database, to }) => createSlot(limited.move, to, database)));
     return String(await servers.from.value('SELECT pg_current_wal_flush_lsn()'));

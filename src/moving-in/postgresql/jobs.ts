@@ -9,10 +9,12 @@ import { comparisonObjections } from '../comparison.ts';
 import type { Comparison, CutoverReport, Difference } from '../report.ts';
 import { materializedViews, refresh } from './carry.ts';
 import { databasesOf, readClosure } from './closure.ts';
-import { compareRows } from './compare.ts';
+import { compareRows, otherDifferences } from './compare.ts';
 import { detach, openAlone } from './detach.ts';
+import { asDifference } from './differences.ts';
 import { copyingText, type Survey, survey } from './follow.ts';
 import { type HandOver, handOverWrites, hasWayBack, rehearse, stampsOf } from './hand-over.ts';
+import { leftBehind, usersToCome } from './left-behind.ts';
 import { readSubscription, tablesOf } from './link.ts';
 import { settingDifferences } from './preflight.ts';
 import { copyPasswords, passwordDifferences } from './roles.ts';
@@ -41,26 +43,49 @@ const settledSurvey = (move: Move, own: PostgresSession): Promise<Survey> =>
     return again;
   });
 
-/** All that is quick to compare. */
-const currentDifferences = (
-  move: Move,
-  own: PostgresSession,
-  found: Survey,
-): Promise<readonly Difference[]> =>
-  onServer(move, move.source, async (source) => {
-    if (found.direction.to !== move.own) return found.differences;
-    await onServer(move, move.admin, (admin) => copyPasswords(move, admin, own));
-    return [
-      ...found.differences,
-      ...(await settingDifferences(source, own)),
-      ...(await passwordDifferences(move, own)),
-    ];
-  });
+/** What stands beside the tables and the roles. `found.direction.from` is the side whose stock is taken. */
+const stockOf = async (move: Move, { direction }: Survey): Promise<readonly Difference[]> => {
+  const isComing = direction.to === move.own;
+  const obstacles = [
+    ...(await leftBehind(move, direction)),
+    ...(isComing ? await onServer(move, move.source, (source) => usersToCome(move, source)) : []),
+  ];
+  const differences = obstacles.map(asDifference);
+  for (const database of direction.databases)
+    differences.push(
+      ...(await withPair(move, direction, database, (pair) => otherDifferences(direction, pair))),
+    );
+  return differences;
+};
 
-const judged = ({ accepted }: Move, rows: Comparison, more: readonly Difference[]): Comparison => ({
-  ...rows,
-  ...sortDifferences([...more, ...rows.differences], accepted, Number.POSITIVE_INFINITY),
-});
+interface Current {
+  readonly differences: readonly Difference[];
+  readonly warnings: readonly Difference[];
+}
+
+/** All that is quick to compare. */
+const currentDifferences = async (move: Move, own: PostgresSession, found: Survey): Promise<Current> => {
+  const stock = await stockOf(move, found);
+  if (found.direction.to !== move.own) return { differences: found.differences, warnings: stock };
+  await onServer(move, move.admin, (admin) => copyPasswords(move, admin, own));
+  const differences = [
+    ...found.differences,
+    ...(await onServer(move, move.source, (source) => settingDifferences(source, own))),
+    ...(await passwordDifferences(move, own)),
+  ];
+  return (await readClosure(own))?.tookStock
+    ? { differences: [...differences, ...stock], warnings: [] }
+    : { differences, warnings: stock };
+};
+
+const judged = ({ accepted }: Move, rows: Comparison, current: Current): Comparison => {
+  const warnings = current.warnings.filter((one) => !isAccepted(one, accepted));
+  return {
+    ...rows,
+    ...sortDifferences([...current.differences, ...rows.differences], accepted, Number.POSITIVE_INFINITY),
+    ...(warnings.length > 0 && { warnings }),
+  };
+};
 
 /** `own` has the lock, and gives it up for the long part. `rows` is for a later cutover. */
 export const check = async (
@@ -74,7 +99,7 @@ export const check = async (
     return {
       result: 'refused',
       reasons: unready(found),
-      ...(current.some((one) => !isAccepted(one, move.accepted)) && {
+      ...(current.differences.some((one) => !isAccepted(one, move.accepted)) && {
         comparison: judged(move, rows, current),
       }),
     };
@@ -117,7 +142,7 @@ const attempt = async (handOver: HandOver, own: PostgresSession, request: Reques
     ...objections,
   ];
   const about = {
-    ...((request.rows || comparison.differences.length > 0) && { comparison }),
+    ...((request.rows || comparison.warnings || comparison.differences.length > 0) && { comparison }),
     privilegedWriters: writers,
   };
   if (reasons.length > 0) return { result: 'refused', reasons, ...about };

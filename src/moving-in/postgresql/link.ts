@@ -1,10 +1,12 @@
 /** The publication, slot and subscription that carry one database's changes from one side to the other. */
+
+import { readAsOwner } from '../../host/sql/postgres-owner.ts';
 import type { PostgresSession, Statement } from '../../host/sql/postgres-session.ts';
 import { again, poll } from '../../lib/poll.ts';
+import { literal } from '../../lib/postgresql-quote.ts';
 import { sha256 } from '../../lib/sha256.ts';
 import { encodeAll, secretTag, type Text } from '../../model/secret.ts';
 import { relations } from './catalog.ts';
-import { unmovable } from './preflight.ts';
 import {
   batches,
   column,
@@ -12,10 +14,12 @@ import {
   linkName,
   type Move,
   majorOf,
+  newestOf,
   type Obstacle,
   type Pair,
   type Side,
 } from './side.ts';
+import { unmovable } from './unmovable.ts';
 
 type Named = Pick<Move, 'id' | 'signal'>;
 
@@ -85,8 +89,15 @@ export const connectionTag = ({ conninfo }: Side): string =>
   sha256(conninfo.map((part) => (typeof part === 'string' ? part : secretTag(part))).join('')).slice(0, 16);
 
 /** As far as the login may, it keeps the password of the next statement out of the server's log. */
-const unlogged = `DO $$ BEGIN SET log_statement = none; SET log_min_error_statement = panic; SET log_min_duration_statement = -1;
-  SET pg_stat_statements.track_utility = off; EXCEPTION WHEN insufficient_privilege THEN END $$`;
+const unlogged = `DO $$ BEGIN ${[
+  'log_statement = none',
+  'log_min_error_statement = panic',
+  'log_min_duration_statement = -1',
+  'pg_stat_statements.track_utility = off',
+]
+  // A refusal undoes all of its block.
+  .map((setting) => `BEGIN SET ${setting}; EXCEPTION WHEN insufficient_privilege THEN END;`)
+  .join(' ')} END $$`;
 
 /**
  * Creates it disabled, and logs in to the publisher once. Without synchronous_commit it would confirm rows that no replica has, and
@@ -159,14 +170,18 @@ export const confirmedIn = async (move: Named, { from, database }: Pair): Promis
 
 /** Whether all that is committed by now arrives in time. The message flushes asynchronous commits, and wakes the sender. */
 export const catchesUp = async (move: Named, pair: Pair, withinMs: number): Promise<boolean> => {
-  const end = BigInt(
-    (await pair.from.value<string>("SELECT pg_logical_emit_message(true, 'hostkeel', '') - '0/0'")) ?? 0,
-  );
+  await pair.from.ask("SELECT pg_logical_emit_message(true, 'hostkeel', '')");
+  // On Aurora, the position that the message's function returns may be an unrelated one.
+  const end = await flushedOn(pair.from);
   return poll({ everyMs: 10, withinMs, signal: move.signal }, async (isOver) => {
     if (((await confirmedIn(move, pair)) ?? 0n) >= end) return true;
     return isOver() ? false : again;
   });
 };
+
+const hasRows = async (session: PostgresSession, table: string): Promise<boolean> =>
+  (await session.value(`SELECT pg_relation_size(${literal(table)}) > 0`)) === true &&
+  (await readAsOwner(session, [table], 'SELECT FROM owned LIMIT 1')).length > 0;
 
 /** Begins to copy each table that both sides have by now, and returns what is not replicated. */
 export const addNewTables = async (
@@ -175,7 +190,7 @@ export const addNewTables = async (
   place: string,
   { tables }: Subscription,
 ): Promise<readonly Obstacle[]> => {
-  const obstacles = [...(await unmovable(from))];
+  const obstacles = [...(await unmovable(from, await newestOf({ database, from, to })))];
   const unfit = new Set(obstacles.map(({ name }) => name));
   const [published, present, subscribed] = [
     new Set(await publishedOn(move, from)),
@@ -186,7 +201,7 @@ export const addNewTables = async (
   for (const table of await tablesOf(from)) {
     const name = `${database}.${table}`;
     if (published.has(table) || !present.has(table) || unfit.has(name)) continue;
-    if (await to.value(`SELECT true FROM ONLY ${table} LIMIT 1`))
+    if (await hasRows(to, table))
       obstacles.push({
         name,
         because: `it is new, and ${place} has other rows in it`,

@@ -2,7 +2,7 @@
 import type { BackupOptions } from '../../backup/backups.ts';
 import { openAgent } from '../../daemon/wiring/open.ts';
 import { replaceFile } from '../../host/files/atomic.ts';
-import { readFile, stat } from '../../host/files/guarded.ts';
+import { readFile, rm, stat } from '../../host/files/guarded.ts';
 import { reveal } from '../../host/reveal.ts';
 import type { PostgresSession } from '../../host/sql/postgres-session.ts';
 import { messageOf } from '../../lib/message.ts';
@@ -18,7 +18,9 @@ import { memberTlsMode } from '../../services/postgresql/desired-tls.ts';
 import { usableLogin } from '../../services/postgresql/login.ts';
 import { type Input, optionsSchema } from '../../services/postgresql/options.ts';
 import { placesOf, socketOf } from '../../services/postgresql/places.ts';
+import { passwordFileOf } from '../../services/postgresql/source/desired.ts';
 import { movePrefix } from '../../services/postgresql/source/names.ts';
+import { standingOf } from './follow.ts';
 import { conninfoValue, type Move, onServer, wayBackRole } from './side.ts';
 
 const patience = 'connect_timeout=10 tcp_user_timeout=20000 keepalives_idle=10 keepalives_interval=3';
@@ -31,21 +33,15 @@ const loginsOf = (input: Input, secret: SecretBundle): Move['logins'] => {
   return new Map(all.flatMap((login) => (login?.password ? [[login.user, login.password] as const] : [])));
 };
 
-/** The password is in memory, not in the subscription, so no backup has it. */
-const writePasswordFile = async (input: Input, { password }: Credential): Promise<string> => {
-  const { socket, data } = placesOf(input);
-  const [path, { uid, gid }] = [`${socket}/hostkeel-${input.service}.source`, await stat(data)];
-  await replaceFile(path, reveal(['*:*:*:*:', encodeSecret(password, 'pgpass'), '\n']), {
+const writePasswordFile = (path: string, { password }: Credential, account: Move['account']) =>
+  replaceFile(path, reveal(['*:*:*:*:', encodeSecret(password, 'pgpass'), '\n']), {
     mode: 0o600,
-    uid,
-    gid,
+    ...account,
   });
-  return path;
-};
 
 export interface Opened {
   readonly own: Pick<Move['own'], 'endpoint'>;
-  /** One for each of `source.hosts`. */
+  /** One for each of `source.hosts`. It also keeps the source's password in its file, for as long as a subscription may need it. */
   readonly moves: (
     own: PostgresSession,
     running: Pick<Move, 'signal' | 'doing' | 'accepted'>,
@@ -81,7 +77,9 @@ export const openMove = async ({ paths, env, signal }: BackupOptions): Promise<O
     source.authority === undefined
       ? 'sslmode=prefer'
       : `sslmode=verify-full sslrootcert=${conninfoValue(source.authority)}`;
-  const login = `user=${conninfoValue(credential.username)} passfile=${await writePasswordFile(input, credential)} ${ssl} ${patience}`;
+  const { uid, gid } = await stat(placesOf(input).data);
+  const passwordFile = passwordFileOf(input);
+  const login = `user=${conninfoValue(credential.username)} passfile=${passwordFile} ${ssl} ${patience}`;
   const wayBackPassword = deriveSecret(credential.password, wayBackRole);
   const ownSsl = memberTlsMode(input.options) === 'off' ? 'prefer' : 'require';
   const own = {
@@ -106,12 +104,17 @@ export const openMove = async ({ paths, env, signal }: BackupOptions): Promise<O
         movePrefix +
         sha256(String(await session.value('SELECT system_identifier FROM pg_control_system()'))).slice(0, 8),
       bin: String(await session.value("SELECT setting FROM pg_config WHERE name = 'BINDIR'")),
+      account: { uid, gid },
       service,
       own,
       wayBackPassword,
       logins: loginsOf(input, secret),
       accepted: [...running.accepted, ...(source.accept ?? [])],
     };
+    const isLinked = !['unrelated', 'detached'].includes(await standingOf(shared.id, session));
+    await (isLinked
+      ? writePasswordFile(passwordFile, credential, shared.account)
+      : rm(passwordFile, { force: true }));
     const at = (host: string): Move => ({
       ...shared,
       source: sideAt(host, credential),

@@ -1,63 +1,17 @@
 /** Names what would not arrive by logical replication, or would hurt the source. It changes nothing. */
+
+import { readAsOwner } from '../../host/sql/postgres-owner.ts';
 import type { PostgresSession } from '../../host/sql/postgres-session.ts';
-import { messageOf } from '../../lib/message.ts';
 import { identifier, literal } from '../../lib/postgresql-quote.ts';
-import { ProviderError } from '../../model/errors.ts';
 import type { Objection } from '../../model/switchover.ts';
-import { movePrefix } from '../../services/postgresql/source/names.ts';
-import { isAccepted, settingsToAdd } from '../accept.ts';
+import { bareName, isAccepted, settingsToAdd } from '../accept.ts';
 import type { Difference } from '../report.ts';
-import { hasKey, relations } from './catalog.ts';
+import { adminObjections, hasAdmin } from './admin-rights.ts';
+import { relations } from './catalog.ts';
 import { textArray } from './closure.ts';
-import { column, inDatabase, type Move, majorOf, type Obstacle } from './side.ts';
-
-/** The server's refusal of a statement, if it refuses. */
-const refusalOf = (session: PostgresSession, statement: string): Promise<string | undefined> =>
-  session.ask(statement).then(
-    () => undefined,
-    (error: unknown) => {
-      if (error instanceof ProviderError && error.fault === 'invalid') return messageOf(error);
-      throw error;
-    },
-  );
-
-const obstacles = `
-  SELECT name, 'it has no key or only a deferrable one, so replicating it would make UPDATE and DELETE fail', format('add a primary key, or run ALTER TABLE %s REPLICA IDENTITY FULL', name)
-    FROM c WHERE relkind = 'r' AND relpersistence = 'p' AND relreplident <> 'f' AND NOT ${hasKey}
-  UNION ALL SELECT name, 'it is unlogged, so its rows would not arrive', format('ALTER TABLE %s SET LOGGED', name) FROM c WHERE relkind = 'r' AND relpersistence = 'u'
-  UNION ALL SELECT name, format('row security hides rows from %I', current_user), format('ALTER ROLE %I BYPASSRLS', current_user)
-    FROM c WHERE relkind = 'r' AND row_security_active(oid)
-  UNION ALL SELECT name, format('its trigger %I would fire on both sides', tgname), format('ALTER TABLE %s ENABLE TRIGGER %I', name, tgname)
-    FROM c JOIN pg_trigger ON tgrelid = c.oid AND tgenabled IN ('A', 'R')
-  UNION ALL SELECT 'large-objects', 'large objects would not arrive', 'move them into bytea columns' WHERE EXISTS (SELECT FROM pg_largeobject_metadata)
-  UNION ALL SELECT 'subscription/' || subname, 'it writes to this database, and would not be moved', 'disable it before the cutover, and create it anew afterwards'
-    FROM pg_subscription JOIN pg_database d ON d.oid = subdbid WHERE datname = current_database() AND subenabled AND subname !~ '^${movePrefix}'
-  UNION ALL SELECT id::regclass::text, format('its rows belong to the extension %s, and would not arrive', extname), 'add them again after the cutover'
-    FROM pg_extension, unnest(extconfig, extcondition) AS config (id, condition) JOIN pg_class t ON t.oid = id
-    WHERE CASE WHEN relkind <> 'r' THEN false WHEN has_schema_privilege(relnamespace, 'USAGE') AND has_table_privilege(id, 'SELECT') AND NOT row_security_active(id)
-      THEN query_to_xml(format('SELECT 1 FROM %s %s LIMIT 1', id::regclass, condition), false, true, '')::text <> '' ELSE true END`;
-
-/** What of the session's database cannot be replicated. */
-export const unmovable = async (session: PostgresSession): Promise<readonly Obstacle[]> => {
-  const database = await session.value<string>('SELECT current_database()');
-  const found = [
-    ...(await session.ask<Obstacle>(
-      `WITH c AS MATERIALIZED (SELECT * FROM ${relations}) SELECT * FROM (${obstacles}) AS found (name, because, remedy)`,
-    )),
-  ];
-  const keyless = `SELECT name FROM ${relations} WHERE relkind = 'r' AND relreplident = 'f'
-    AND NOT EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisprimary AND indimmediate)`;
-  for (const name of await column(session, keyless)) {
-    const refusal = await refusalOf(session, `SELECT DISTINCT 1, (NULL::${name}).*`);
-    if (refusal !== undefined)
-      found.push({
-        name,
-        because: `its rows cannot be found by their values (${refusal})`,
-        remedy: 'add a primary key',
-      });
-  }
-  return found.map((one) => ({ ...one, name: `${database}.${one.name}` }));
-};
+import { leftBehind, usersToCome } from './left-behind.ts';
+import { column, inDatabase, type Move, majorOf, type Obstacle, refusalOf } from './side.ts';
+import { unmovable } from './unmovable.ts';
 
 /** They change what a statement means, or whether it is allowed. */
 const meaningful =
@@ -127,10 +81,13 @@ export const workerObjections = async (
   databases: number,
 ): Promise<readonly Objection[]> => {
   const found: Objection[] = [];
+  const limitOfOrigins =
+    (await majorOf(subscriber)) >= 18 ? 'max_active_replication_origins' : 'max_replication_slots';
   for (const [name, least] of Object.entries({
     max_logical_replication_workers: databases + 1,
     max_worker_processes: databases + 3,
     max_replication_slots: databases + 2,
+    [limitOfOrigins]: databases + 2,
   }))
     if ((await setting(subscriber, name)) < least)
       found.push({
@@ -175,8 +132,9 @@ const localeObjections = async (
         ];
   }
   const refusal = await refusalOf(
-    own,
-    `SELECT set_config('lc_time', ${literal(collate)}, true), set_config('lc_time', ${literal(ctype)}, true)`,
+    own.ask(
+      `SELECT set_config('lc_time', ${literal(collate)}, true), set_config('lc_time', ${literal(ctype)}, true)`,
+    ),
   );
   return refusal === undefined
     ? []
@@ -188,12 +146,28 @@ const localeObjections = async (
       ];
 };
 
+/** Whether the agent can read the table `c` as its owner, and compute an expression on that. One on the whole row needs the table itself. */
+const canCompute = (tree: string): string =>
+  `relkind = 'r' AND pg_has_role(relowner, 'USAGE') AND has_database_privilege(current_database(), 'CREATE')
+    AND NOT row_security_active(c.oid) AND ${tree}::text !~ ':varattno 0 '`;
+
 /** The first copy tests each row. This reads the tables that have such a constraint. */
-const brokenChecks = `SELECT format('%s.%s has rows that break its NOT VALID constraint %I', current_database(), name, conname) AS because,
-    'correct them, or drop the constraint until the tables are copied' AS remedy
-  FROM ${relations} JOIN pg_constraint ON conrelid = c.oid
-  WHERE CASE WHEN contype = 'c' AND NOT convalidated AND relkind = 'r' AND pg_has_role(relowner, 'USAGE') AND NOT row_security_active(c.oid)
-    THEN query_to_xml(format('SELECT 1 FROM ONLY %s WHERE NOT (%s) LIMIT 1', name, pg_get_expr(conbin, conrelid)), false, true, '')::text <> '' END`;
+const brokenChecks = async (session: PostgresSession, database: string): Promise<readonly Objection[]> => {
+  const checks = await session.ask<{ name: string; title: string; expression: string }>(
+    `SELECT name, quote_ident(conname) AS title, pg_get_expr(conbin, conrelid) AS expression
+      FROM ${relations} JOIN pg_constraint ON conrelid = c.oid WHERE contype = 'c' AND NOT convalidated AND ${canCompute('conbin')}`,
+  );
+  const found: Objection[] = [];
+  for (const { name, title, expression } of checks)
+    if (
+      (await readAsOwner(session, [name], `SELECT FROM owned WHERE NOT (${expression}) LIMIT 1`)).length > 0
+    )
+      found.push({
+        because: `${database}.${name} has rows that break its NOT VALID constraint ${title}`,
+        remedy: 'correct them, or drop the constraint until the tables are copied',
+      });
+  return found;
+};
 
 /** A subscriber computes indexes, checks and generated columns with an empty search_path, as this session does. */
 const expressionObjections = async (
@@ -209,12 +183,15 @@ const expressionObjections = async (
       UNION ALL SELECT oid, conrelid, conbin FROM pg_constraint
       UNION ALL SELECT unnest(ARRAY[d.oid, adrelid]), adrelid, adbin FROM pg_attrdef d JOIN pg_attribute ON (attrelid, attnum) = (adrelid, adnum) AND attgenerated <> ''
     ) AS used (objid, relid, tree) JOIN pg_depend USING (objid) JOIN pg_proc p ON refclassid = 'pg_proc'::regclass AND p.oid = refobjid
-    JOIN ${relations} ON c.oid = relid WHERE tree IS NOT NULL AND relkind = 'r' AND pg_has_role(relowner, 'USAGE') AND NOT row_security_active(c.oid)`);
+    JOIN ${relations} ON c.oid = relid WHERE ${canCompute('tree')}`);
   const found: Objection[] = [];
   for (const { name, expression, routine } of uses) {
     const refusal = await refusalOf(
-      session,
-      `SELECT count(computed::text) FROM (SELECT ROW(${expression}) AS computed FROM ONLY ${name} LIMIT 100) AS sample`,
+      readAsOwner(
+        session,
+        [name],
+        `SELECT count(computed::text) FROM (SELECT ROW(${expression}) AS computed FROM owned LIMIT 100) AS sample`,
+      ),
     );
     if (refusal !== undefined)
       found.push({
@@ -239,18 +216,18 @@ const databaseObjections = async (
       UNION SELECT format('%I may not create a publication in %s', current_user, current_database()),
         format('on the source: GRANT CREATE ON DATABASE %s TO %I', ${literal(identifier(name))}, current_user) WHERE NOT has_database_privilege(current_database(), 'CREATE')`)),
     ...(await expressionObjections(source, name).then((found) =>
-      found.length > 0 ? found : source.ask<Objection>(brokenChecks),
+      found.length > 0 ? found : brokenChecks(source, name),
     )),
-    ...unaccepted(move, await unmovable(source)),
+    ...unaccepted(move, await unmovable(source, await majorOf(own))),
   ]);
 };
 
-const unaccepted = ({ accepted }: Move, all: readonly Obstacle[]): readonly Objection[] =>
+export const unaccepted = ({ accepted }: Move, all: readonly Obstacle[]): readonly Objection[] =>
   all
     .filter((one) => !isAccepted(one, accepted))
     .map(({ name, because, remedy }) => ({
       because: `${name}: ${because}`,
-      remedy: `${remedy}; or do without it by source.accept`,
+      remedy: `${remedy}; or name ${bareName(name)} in source.accept`,
     }));
 
 export const preflight = async (move: Move, source: PostgresSession, own: PostgresSession) => {
@@ -279,11 +256,17 @@ export const preflight = async (move: Move, source: PostgresSession, own: Postgr
       ...(await localeObjections(own, database)),
       ...(await databaseObjections(move, own, database.name)),
     );
+  const names = databases.map(({ name }) => name);
+  objections.push(
+    ...(hasAdmin(move) ? await adminObjections(move, names) : []),
+    ...unaccepted(move, await leftBehind(move, { from: move.source, databases: names })),
+    ...unaccepted(move, await usersToCome(move, source)),
+  );
   const settings = (await settingDifferences(source, own)).filter((one) => !isAccepted(one, move.accepted));
   if (settings.length > 0)
     objections.push({
       because: `settings differ from the source's: ${settings.map(({ name }) => name).join(', ')}`,
       remedy: `add ${settingsToAdd(settings)} on all hosts, or name them in source.accept`,
     });
-  return { databases: databases.map(({ name }) => name), objections };
+  return { databases: names, objections };
 };

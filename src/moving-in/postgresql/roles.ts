@@ -1,6 +1,6 @@
 /** Copies and compares what belongs to the whole server: roles, passwords, and the settings and privileges of databases. */
 import { randomBytes } from 'node:crypto';
-import type { PostgresSession } from '../../host/sql/postgres-session.ts';
+import { PostgresError, type PostgresSession } from '../../host/sql/postgres-session.ts';
 import { messageOf } from '../../lib/message.ts';
 import { identifier } from '../../lib/postgresql-quote.ts';
 import { ProviderError } from '../../model/errors.ts';
@@ -84,6 +84,8 @@ const setPassword = (role: string, verifier: Text): Text => [
   "'",
 ];
 
+const insufficientPrivilege = '42501';
+
 /** Takes the verifiers if the administrator may read them, which RDS does not allow, and then the secret's passwords. */
 export const copyPasswords = async (
   move: Move,
@@ -91,11 +93,14 @@ export const copyPasswords = async (
   own: PostgresSession,
 ): Promise<void> => {
   const present = new Set(await column(own, `SELECT rolname FROM ${moved} AS r WHERE rolcanlogin`));
-  const rows = (await admin.value("SELECT has_table_privilege('pg_authid', 'SELECT')"))
-    ? await admin.ask<{ role: string; verifier: string }>(
-        "SELECT rolname AS role, rolpassword AS verifier FROM pg_authid WHERE rolpassword ~ '^SCRAM-SHA-256[$:A-Za-z0-9+/=]+$'",
-      )
-    : [];
+  // RDS refuses this even to a role that has the privilege.
+  const reading = admin.ask<{ role: string; verifier: string }>(
+    "SELECT rolname AS role, rolpassword AS verifier FROM pg_authid WHERE rolpassword ~ '^SCRAM-SHA-256[$:A-Za-z0-9+/=]+$'",
+  );
+  const rows = await reading.catch((error: unknown) => {
+    if (error instanceof PostgresError && error.code === insufficientPrivilege) return [];
+    throw error;
+  });
   await own.ask(
     'BEGIN',
     ...rows

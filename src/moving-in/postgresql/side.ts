@@ -1,7 +1,9 @@
 /** The two servers of a move, and the sessions on them. Most steps work in either direction. */
 import type { PostgresEndpoint, PostgresSession } from '../../host/sql/postgres-session.ts';
 import { withPostgresSession } from '../../host/sql/postgres-session.ts';
+import { messageOf } from '../../lib/message.ts';
 import { sha256 } from '../../lib/sha256.ts';
+import { ProviderError } from '../../model/errors.ts';
 import type { Secret, Text } from '../../model/secret.ts';
 import type { Objection } from '../../model/switchover.ts';
 
@@ -25,6 +27,8 @@ export interface Move {
   readonly admin: Side;
   /** The folder of this host's pg_dump. */
   readonly bin: string;
+  /** The account of this host's server, as which pg_dump meets the source. */
+  readonly account: { readonly uid: number; readonly gid: number };
   /** The passwords that the secret has for applications, by role. */
   readonly logins: ReadonlyMap<string, Secret>;
   readonly wayBackPassword: Secret;
@@ -121,6 +125,20 @@ export const column = async (session: PostgresSession, query: string): Promise<r
 
 export const majorOf = async (session: PostgresSession): Promise<number> =>
   Math.floor(Number(await session.value('SHOW server_version_num')) / 10_000);
+
+/** The later of the two sides' major versions. */
+export const newestOf = async ({ from, to }: Pair): Promise<number> =>
+  Math.max(await majorOf(from), await majorOf(to));
+
+/** The server's refusal of a statement, if it refuses. */
+export const refusalOf = (asking: Promise<unknown>): Promise<string | undefined> =>
+  asking.then(
+    () => undefined,
+    (error: unknown) => {
+      if (error instanceof ProviderError && error.fault === 'invalid') return messageOf(error);
+      throw error;
+    },
+  );
 
 /** One statement locks no more objects than a server's default settings allow. */
 export const batches = <T>(all: readonly T[]): readonly (readonly T[])[] =>

@@ -15,6 +15,7 @@ import {
   tryLock,
 } from './closure.ts';
 import { schemaDifferences } from './compare.ts';
+import { asDifference } from './differences.ts';
 import {
   addNewTables,
   confirmedIn,
@@ -130,7 +131,7 @@ export const keepLink = async (move: Move, direction: Direction, pair: Pair): Pr
   const differences = await schemaDifferences(direction, pair);
   const obstacles = await addNewTables(move, pair, direction.to.name, subscription);
   // A changed sequence may refuse the value.
-  await carrySequences(pair).catch((error: unknown) => {
+  await carrySequences(pair, 'used').catch((error: unknown) => {
     if (differences.length === 0) throw error;
   });
   const { tables, copying, failing, isRunning } =
@@ -143,16 +144,7 @@ export const keepLink = async (move: Move, direction: Direction, pair: Pair): Pr
       ...(isRunning ? [] : [`changes to ${database} are not applied`]),
       ...failing.map((table) => `the copy of ${database}.${table} has failed, and is tried again`),
     ].map((because) => ({ because, remedy: `if this stays, ${log}` })),
-    differences: [
-      ...obstacles.map(
-        ({ name, because, remedy }): Difference => ({
-          name,
-          kind: 'missing',
-          because: `${because} (${remedy})`,
-        }),
-      ),
-      ...differences,
-    ],
+    differences: [...obstacles.map(asDifference), ...differences],
     tables: tables.length,
     copying: copying.map((table) => `${database}.${table}`),
     confirmed,

@@ -67,7 +67,10 @@ const handOver = async (to: Host, ...args: readonly string[]): Promise<void> => 
 };
 
 beforeAll(async () => {
-  const yaml = yamlOf('orders', `      source: { hosts: [${address}] }\n`);
+  const yaml = yamlOf(
+    'orders',
+    `      source: { hosts: [${address}], authority: /etc/hostkeel-db/authority.pem }\n`,
+  );
   cluster = await layCluster({ name: 'pg-major', server: 'postgresql', size: 1, yaml });
   const { aws, bed } = cluster;
   next = cluster.hosts[0] as Host;
@@ -119,7 +122,9 @@ it('goes back, and forth again, with a whole ledger', async () => {
 });
 
 it('is an ordinary cluster once it is detached', async () => {
+  expect(await next.run(['ls', '/run/postgresql'])).toContain('hostkeel-db.source');
   await succeeds(next, 'cutover', '--detach', '--yes');
+  await expect.poll(() => next.run(['ls', '/run/postgresql']), patiently).not.toContain('.source');
   await reconfigure([next], yamlOf('orders'));
   await expect
     .poll(() => next.run(['ls', '/etc/systemd/system']), patiently)

@@ -2,13 +2,18 @@
 import { readFileSync } from 'node:fs';
 import pg from 'pg';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { PostgresSession } from '../../../src/host/sql/postgres-session.ts';
+import { Secret } from '../../../src/model/secret.ts';
 import { detach } from '../../../src/moving-in/postgresql/detach.ts';
-import { begin, statusOf, survey } from '../../../src/moving-in/postgresql/follow.ts';
-import { check, cutOver, giveUpSource } from '../../../src/moving-in/postgresql/jobs.ts';
-import { type Move, onServer } from '../../../src/moving-in/postgresql/side.ts';
-import { lock } from '../../../src/moving-in/postgresql/upkeep.ts';
-import { moveBetween, type Server, shopPassword, startServer } from '../../support/postgresql/move.ts';
+import { begin } from '../../../src/moving-in/postgresql/follow.ts';
+import { check, giveUpSource } from '../../../src/moving-in/postgresql/jobs.ts';
+import type { Move } from '../../../src/moving-in/postgresql/side.ts';
+import {
+  jobsOf,
+  moveBetween,
+  type Server,
+  shopPassword,
+  startServer,
+} from '../../support/postgresql/move.ts';
 import { oldSchema, sourceAccounts } from '../../support/postgresql/old-schema.ts';
 
 const patiently = { timeout: 60_000, interval: 300 };
@@ -19,24 +24,7 @@ const closed = 'permission denied for database';
 describe.each([13, 17])('from PostgreSQL %i to 17', { timeout: 240_000 }, (version) => {
   let [source, own, move] = [] as unknown as [Server, Server, Move];
 
-  const run = <T>(job: (move: Move, own: PostgresSession) => Promise<T>, more: Partial<Move> = {}) =>
-    onServer({ ...move, ...more }, move.own, async (session) => {
-      await lock(move, session);
-      return job({ ...move, ...more }, session);
-    });
-  const problems = async () => {
-    const status = statusOf(move, await run(survey), [], 0);
-    return [status.doing ?? [], status.problems.map(({ because }) => because)].flat();
-  };
-  const untilFollowing = () => expect.poll(problems, patiently).toEqual([]);
-  const differences = async (more: Partial<Move> = {}) =>
-    (await run(check, more)).comparison?.differences.map(({ name, because }) => `${name}: ${because}`);
-  const rows = { at: '', tables: 0, differences: [] };
-  const handTo = (target: 'own' | 'source', more: Partial<Move> = {}) =>
-    run(
-      (one, session) => cutOver(one, session, target, { goes: true, waitMs: 0, rows, skipsCheck: false }),
-      more,
-    );
+  const { run, problems, untilFollowing, differences, handTo } = jobsOf(() => move);
   const order = (server: Server) =>
     server.sql('INSERT INTO orders DEFAULT VALUES RETURNING id', 'shop', 'shop').then(Number);
   const connect = async ({ port }: Server, user = 'shop', password = shopPassword) => {
@@ -53,7 +41,7 @@ describe.each([13, 17])('from PostgreSQL %i to 17', { timeout: 240_000 }, (versi
   beforeAll(async () => {
     source = await startServer(version);
     own = await startServer(17);
-    move = moveBetween(source, own);
+    move = { ...moveBetween(source, own), accepted: [`code/a='b c`] };
     await source.sql(
       `CREATE ROLE shop LOGIN PASSWORD '${shopPassword}'; CREATE DATABASE shop OWNER shop; CREATE DATABASE "a='b c" OWNER shop; ${sourceAccounts}`,
       'postgres',
@@ -108,6 +96,9 @@ describe.each([13, 17])('from PostgreSQL %i to 17', { timeout: 240_000 }, (versi
     await untilFollowing();
     await expect(connect(own)).rejects.toThrow(closed);
     expect(await differences({ admin: move.source })).toEqual([expect.stringContaining('password/ann')]);
+    // Only a superuser reads the verifiers.
+    const declared = ['ann', new Secret('ann', '', 'S3cret-ann-77b2')] as const;
+    if (version >= 16) move = { ...move, logins: new Map([...move.logins, declared]) };
     expect(await differences()).toEqual([]);
   });
 
@@ -197,7 +188,7 @@ describe.each([13, 17])('from PostgreSQL %i to 17', { timeout: 240_000 }, (versi
     await own.sql(`${writing} UPDATE later SET n = 3`);
   });
 
-  it("refuses to cut over beside a superuser's session or a prepared transaction", async () => {
+  it("refuses to cut over beside an administrator's session or a prepared transaction", async () => {
     const client = await connect(source, 'master', 'S3cret-master-40c1');
     await client.query("BEGIN; INSERT INTO later VALUES (9); PREPARE TRANSACTION 'open'");
     expect((await handTo('own')).reasons?.map(({ because }) => because)).toEqual([
@@ -280,7 +271,7 @@ describe.each([13, 17])('from PostgreSQL %i to 17', { timeout: 240_000 }, (versi
     expect(await problems()).toEqual([expect.stringContaining('the copy has to start again')]);
     // Without a comparison of the rows, nothing is called equal.
     await source.sql('CREATE ROLE newcomer');
-    expect((await run(check, { accepted: ['role/newcomer'] })).comparison).toBeUndefined();
+    expect((await run(check, { accepted: [...move.accepted, 'role/newcomer'] })).comparison).toBeUndefined();
     expect((await handTo('own')).result).toBe('refused');
   });
 

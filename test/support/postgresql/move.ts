@@ -3,10 +3,15 @@ import { chownSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { expect } from 'vitest';
 import { must } from '../../../lab/bed/run.ts';
 import { sourceLogin } from '../../../lab/cluster/standby.ts';
+import type { PostgresSession } from '../../../src/host/sql/postgres-session.ts';
 import { Secret } from '../../../src/model/secret.ts';
-import { type Move, wayBackRole } from '../../../src/moving-in/postgresql/side.ts';
+import { statusOf, survey } from '../../../src/moving-in/postgresql/follow.ts';
+import { check, cutOver } from '../../../src/moving-in/postgresql/jobs.ts';
+import { type Move, onServer, wayBackRole } from '../../../src/moving-in/postgresql/side.ts';
+import { lock } from '../../../src/moving-in/postgresql/upkeep.ts';
 import { portOf } from '../contract/serve.ts';
 import { adminLogin } from './old-schema.ts';
 import { programs } from './server.ts';
@@ -94,10 +99,34 @@ export const moveBetween = (source: Server, own: Server): Move => {
     source: as(sourceLogin),
     admin: as(adminLogin),
     bin: own.bin,
+    account: { uid: nobody, gid: nobody },
     logins: new Map([['shop', new Secret('db', '', shopPassword)]]),
     wayBackPassword,
     accepted: [],
     signal: new AbortController().signal,
     doing: () => undefined,
   };
+};
+
+/** The jobs of the unit and of `agent cutover`, each in a session of its own. */
+export const jobsOf = (current: () => Move) => {
+  const run = <T>(job: (move: Move, own: PostgresSession) => Promise<T>, more: Partial<Move> = {}) =>
+    onServer({ ...current(), ...more }, current().own, async (session) => {
+      await lock(current(), session);
+      return job({ ...current(), ...more }, session);
+    });
+  const problems = async () => {
+    const status = statusOf(current(), await run(survey), [], 0);
+    return [status.doing ?? [], status.problems.map(({ because }) => because)].flat();
+  };
+  const untilFollowing = () => expect.poll(problems, { timeout: 60_000, interval: 300 }).toEqual([]);
+  const differences = async (more: Partial<Move> = {}) =>
+    (await run(check, more)).comparison?.differences.map(({ name, because }) => `${name}: ${because}`);
+  const rows = { at: '', tables: 0, differences: [] };
+  const handTo = (target: 'own' | 'source', more: Partial<Move> = {}) =>
+    run(
+      (one, session) => cutOver(one, session, target, { goes: true, waitMs: 0, rows, skipsCheck: false }),
+      more,
+    );
+  return { run, problems, untilFollowing, differences, handTo };
 };

@@ -5,7 +5,8 @@ import { literal } from '../../../src/lib/postgresql-quote.ts';
 export const adminLogin = { username: 'master', password: 'S3cret-master-40c1' } as const;
 
 /** As in docs/postgresql/source.md. Before version 16, only RDS lets a role subscribe that is no superuser. */
-export const sourceAccounts = `CREATE ROLE master LOGIN SUPERUSER PASSWORD '${adminLogin.password}';
+export const sourceAccounts = `CREATE ROLE master LOGIN CREATEROLE CREATEDB REPLICATION PASSWORD '${adminLogin.password}' IN ROLE shop, pg_signal_backend;
+  DO 'BEGIN GRANT pg_create_subscription TO master; EXCEPTION WHEN undefined_object THEN ALTER ROLE master SUPERUSER; END';
   CREATE ROLE mover LOGIN REPLICATION PASSWORD ${literal(sourceLogin.password)} IN ROLE shop;`;
 
 /** For the superuser, in the database shop, whose owner is the role shop. */

@@ -6,11 +6,16 @@ import { unitPathOf } from '../../common/desired-timer.ts';
 import { commandUnit } from '../backup/desired-timers.ts';
 import { hashOf } from '../desired-files.ts';
 import type { Input } from '../options.ts';
+import { placesOf } from '../places.ts';
 import { statusPath } from './names.ts';
 
 export const isLogical = ({ options }: Input): boolean => options.source?.replication === 'logical';
 
 export const followUnitOf = ({ service }: Input): string => `hostkeel-${service}.source.service`;
+
+/** The source's password is in memory, not in the subscription, so no backup has it. */
+export const passwordFileOf = (input: Input): string =>
+  `${placesOf(input).socket}/hostkeel-${input.service}.source`;
 
 export const sourceStage = (input: Input, isPrimary: boolean): DesiredStage => {
   const [{ service, options }, unit] = [input, followUnitOf(input)];
@@ -27,11 +32,23 @@ export const sourceStage = (input: Input, isPrimary: boolean): DesiredStage => {
     { restart: 'free', restartBecause: 'replication goes on without it' },
     because,
   );
+  const passwordFile = passwordFileOf(input);
   const wants: readonly Want[] =
     isPrimary && isLogical(input)
       ? [file, { ...running, noWayBack: true }]
       : [
           { ...running, running: false, ifPresent: true },
+          // No copy of it is kept for a rollback.
+          {
+            kind: 'do',
+            step: {
+              id: `${service}/file.remove/${passwordFile}`,
+              kind: 'file.remove',
+              path: passwordFile,
+              lasting: true,
+              because,
+            },
+          },
           { kind: 'absent', path: statusPath, because },
           { kind: 'absent', path: file.path, because },
         ];

@@ -7,7 +7,7 @@ import { complaint, succeeded } from '../../../host/processes/failed.ts';
 import { OperatorError, ProviderError } from '../../../model/errors.ts';
 import { superuserSession } from '../../../model/postgresql-session.ts';
 import { relations } from '../../../moving-in/postgresql/catalog.ts';
-import { unmovable } from '../../../moving-in/postgresql/preflight.ts';
+import { unmovable } from '../../../moving-in/postgresql/unmovable.ts';
 import type { Finding } from '../report.ts';
 import type { Programs } from './programs.ts';
 
@@ -155,7 +155,7 @@ const validateRoutines = async (old: Database, next: Database): Promise<readonly
 };
 
 export const inspect = async (old: Database, next: Database): Promise<readonly Finding[]> => [
-  ...(await unmovable(old)).map(({ name, because, remedy }) => ({
+  ...(await unmovable(old, Number(next.at.version))).map(({ name, because, remedy }) => ({
     ...errorOf('table', name, because),
     remedy,
   })),
