@@ -85,6 +85,12 @@ export const bareSourceImage = async (): Promise<Image> => withRepository(await 
 
 export const postgresqlSourceImage = async (deb?: string): Promise<Image> => {
   const image = await reachable('debian-13');
-  const debs = await packageFiles(image, ['postgresql-17', 'pgbackrest', 'haproxy']);
+  const debs = await packageFiles(image, [
+    'postgresql-17',
+    'pgbackrest',
+    'haproxy',
+    'pgbouncer',
+    'locales-all',
+  ]);
   return withRepository(await withPackage(image, deb), debs);
 };

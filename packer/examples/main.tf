@@ -25,6 +25,7 @@ module "mysql" {
   data_gb       = var.data_gb
   data_max_gb   = var.data_max_gb
   routers       = var.routers
+  pooler        = var.pooler
   alert_topic   = var.alert_topic
   user_data     = replace(file("${local.files}/user-data.yaml"), "orders", var.name)
   policy        = replace(file("${local.files}/policy.json"), "orders", var.name)
@@ -33,6 +34,21 @@ module "mysql" {
     text       = replace(file(var.configuration), "/(?m)^(  name: |  credentials: )orders([/\\s])/", "$${1}${var.name}$${2}")
     store      = var.configuration_store
     managed_by = var.configuration_managed_by
+  }
+}
+
+module "peering" {
+  count  = var.source_network == null ? 0 : 1
+  source = "./modules/peering"
+  name   = var.name
+  port   = var.engine == "postgresql" ? 5432 : 3306
+  other  = var.source_network
+
+  own = {
+    vpc            = module.network.vpc
+    cidr           = module.network.cidr
+    route_table    = module.network.route_table
+    security_group = module.mysql.hosts_security_group
   }
 }
 

@@ -69,6 +69,18 @@ variable "routers" {
   description = "Run a router on each host, behind the balancer. Set it unless the image is of release 0.2.0, which has none."
 }
 
+variable "pooler" {
+  type        = bool
+  default     = false
+  description = "For PostgreSQL with routers: run PgBouncer on each host, behind the balancer's port 6449. The image must be of release 0.5.0 or later."
+}
+
+variable "source_network" {
+  type        = object({ vpc = string, route_tables = list(string), security_group = string })
+  default     = null
+  description = "For moving in: the source's VPC in this account and region, the route tables of its subnets, and its security group. The two VPCs are peered, and each database may reach the other's port."
+}
+
 variable "read_replicas" {
   type        = number
   default     = 0

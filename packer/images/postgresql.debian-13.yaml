@@ -3,8 +3,11 @@ image: postgresql
 packages:
   - { name: postgresql-17, version: "17.*" }
   - { name: pgbackrest, version: "*" }
-  # For the profile router, which runs it under a unit of its own.
+  # For the profile router, which runs them under units of its own.
   - { name: haproxy, version: "*" }
+  - { name: pgbouncer, version: "*" }
+  # A source's databases keep their locales when they move in, as RDS's en_US.UTF-8.
+  - { name: locales-all, version: "*" }
 data:
   - { path: /var/lib/hostkeel-db, owner: postgres, mode: "0750" }
   # The packages would leave a cluster of their own here, and a private key that all hosts would share.
@@ -13,7 +16,7 @@ data:
   - { path: /etc/ssl/private, owner: root, group: ssl-cert, mode: "0710" }
 units:
   enabled: [hostkeel.service]
-  disabled: [postgresql.service, haproxy.service]
+  disabled: [postgresql.service, haproxy.service, pgbouncer.service]
 kernel:
   sysctl:
     vm.swappiness: 1

@@ -52,6 +52,47 @@ it('port 5432 leads to the routers once every host has one', async () => {
   expect(await routes(reader)).toEqual({ 5432: primary, 6446: primary, 6447: replicas });
 }, 600_000);
 
+it('brings the pooler, which clears its connections', async () => {
+  await reader.type("echo 'pooler = true' >> terraform.tfvars; terraform apply -auto-approve");
+  expect(Object.keys(await routes(reader))).toContain('6449');
+  const { write_files: files } = parse(
+    atob(String((await stateOf(reader))('launch_template')[0]?.['user_data'])),
+  );
+  const router = files.find(({ path }: { path: string }) => path.endsWith('router.yaml'));
+  expect(parse(router.content).services.router).toEqual({
+    profile: 'router',
+    options: { pooler: { reset: true } },
+  });
+}, 600_000);
+
+it("peers with a source's VPC, unless that overlaps", async () => {
+  const sourceIn = async (cidr: string): Promise<string> => {
+    const made =
+      await reader.type(`vpc=$(aws ec2 create-vpc --cidr-block ${cidr} --query Vpc.VpcId --output text)
+      table=$(aws ec2 create-route-table --vpc-id $vpc --query RouteTable.RouteTableId --output text)
+      group=$(aws ec2 create-security-group --vpc-id $vpc --group-name source --description source --query GroupId --output text)
+      printf 'source_network = { vpc = "%s", route_tables = ["%s"], security_group = "%s" }\\n' $vpc $table $group > source.auto.tfvars
+      echo $group`);
+    return made.trim();
+  };
+  await sourceIn('10.77.4.0/24');
+  expect((await changesOf(reader, 'plan -refresh=false')).errors.join()).toContain('overlaps 10.77.0.0/16');
+  const group = await sourceIn('172.30.0.0/16');
+  expect((await changesOf(reader, 'apply -auto-approve')).errors).toEqual([]);
+  const state = await stateOf(reader);
+  expect(
+    state('route')
+      .map((route) => route['destination_cidr_block'])
+      .toSorted(),
+  ).toEqual(['10.77.0.0/16', '172.30.0.0/16']);
+  const rules = state('vpc_security_group_ingress_rule').filter((rule) =>
+    [rule['security_group_id'], rule['referenced_security_group_id']].some((id) =>
+      String(id).endsWith(group),
+    ),
+  );
+  expect(rules.map((rule) => rule['from_port'])).toEqual([5432, 5432]);
+}, 600_000);
+
 it('takes read replicas once the user data has their key', async () => {
   const errorsOf = async () => (await changesOf(reader, 'plan -refresh=false -var read_replicas=2')).errors;
   expect((await errorsOf()).join()).toContain('must have cluster.read_replicas');
@@ -63,6 +104,6 @@ it.for([
   { engine: 'mysql', error: 'prevent_destroy' },
   { engine: 'postgres', error: 'must be mysql or postgresql' },
 ])('refuses a change to $engine', async ({ engine, error }) => {
-  const { errors } = await changesOf(reader, `plan -refresh=false -var engine=${engine}`);
+  const { errors } = await changesOf(reader, `plan -refresh=false -var pooler=false -var engine=${engine}`);
   expect(errors.join()).toContain(error);
 });

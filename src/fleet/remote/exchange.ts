@@ -1,4 +1,4 @@
-/** Sends one message to `agent remote` on a host, and returns its answer. It needs no room on the host's disk, and cancels nothing. */
+/** Sends one message to `agent remote` on a host, and returns its answer. It cancels nothing. */
 import { again, poll } from '../../lib/poll.ts';
 import { exitCodes, ProviderError } from '../../model/errors.ts';
 import { lookDocumentName } from '../aws/look.ts';

@@ -88,7 +88,7 @@ const safety: { readonly [file: string]: object } = {
     data: ['/var/lib/hostkeel-db', '/var/lib/postgresql', '/etc/postgresql', '/etc/ssl/private'].map(
       (path) => ({ path }),
     ),
-    units: { disabled: ['postgresql.service', 'haproxy.service'] },
+    units: { disabled: ['postgresql.service', 'haproxy.service', 'pgbouncer.service'] },
     kernel: { ...everywhere, noatime: ['/var/lib/hostkeel-db'] },
   },
   'pulsar-base.al2023.yaml': pulsar,

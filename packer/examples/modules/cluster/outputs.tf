@@ -46,3 +46,8 @@ output "login_security_groups" {
   description = "For `network` of a further cluster with SSH in this VPC."
   value       = local.login_groups
 }
+
+output "hosts_security_group" {
+  description = "That of the members."
+  value       = aws_security_group.hosts.id
+}

@@ -34,7 +34,7 @@ module "cluster" {
   })
 
   # The router is never stored: it comes and goes with the tag by which the balancer is turned.
-  files         = var.routers ? { "/etc/hostkeel/conf.d/50-router.yaml" = "services: { router: { profile: router } }\n" } : {}
+  files         = var.routers ? { "/etc/hostkeel/conf.d/50-router.yaml" = "services: { router: { profile: router${local.router_options} } }\n" } : {}
   instance_tags = var.routers ? local.router_tag : {}
   balancer_name = "${var.name}-writer"
   listeners     = local.listeners

@@ -47,3 +47,8 @@ output "login_security_groups" {
   description = "For `network` of a further cluster with SSH in this VPC."
   value       = module.cluster.login_security_groups
 }
+
+output "hosts_security_group" {
+  description = "That of the members."
+  value       = module.cluster.hosts_security_group
+}

@@ -7,6 +7,7 @@ data "aws_instances" "hosts" {
 }
 
 locals {
+  router_options = var.pooler ? ", options: { pooler: { reset: true } }" : ""
   router_tag     = { "hostkeel:router" = "true" }
   without_router = setsubtract(data.aws_instances.hosts["all"].ids, data.aws_instances.hosts["with_router"].ids)
 
@@ -14,11 +15,15 @@ locals {
   listeners = merge(
     { (local.engine.port) = var.routers && length(local.without_router) == 0 ? "primary" : "writer" },
     var.routers ? { 6446 = "primary", 6447 = "replicas" } : {},
+    var.pooler ? { 6449 = "pooler" } : {},
   )
 
   targets = {
     primary  = { port = 6446, health_port = 6448, health_path = "/ready" }
     replicas = { port = 6447, health_port = 6448, health_path = "/ready" }
+
+    # /ready does not tell whether a host has its pooler yet.
+    pooler = { port = 6449 }
 
     # Straight to the server, whose accounts may name the clients' addresses. The balancer takes 15 s or more to follow a
     # failover, and sends clients to all hosts meanwhile.

@@ -49,6 +49,17 @@ variable "routers" {
   description = "Run a router on each host, behind the balancer."
 }
 
+variable "pooler" {
+  type        = bool
+  default     = false
+  description = "For PostgreSQL with routers: run PgBouncer on each host, behind the balancer's port 6449."
+
+  validation {
+    condition     = !var.pooler || (var.routers && var.engine == "postgresql")
+    error_message = "The pooler needs engine = \"postgresql\" and routers = true."
+  }
+}
+
 variable "read_replicas" {
   type        = number
   default     = 0

@@ -108,3 +108,13 @@ output "endpoint_security_groups" {
   description = "They have to let the hosts in."
   value       = [aws_security_group.endpoints.id]
 }
+
+output "cidr" {
+  description = "The addresses of the VPC."
+  value       = aws_vpc.this.cidr_block
+}
+
+output "route_table" {
+  description = "That of all subnets."
+  value       = aws_route_table.private.id
+}
