@@ -15,8 +15,13 @@ export const bareName = (name: string): string =>
 export const isAccepted = ({ name }: Named, accepted: readonly string[] = []): boolean =>
   accepted.map(bareName).includes(bareName(name));
 
-/** The first generation of defaults in which a variable that differs holds up a cutover. */
-const strictDefaults = 4;
+/** By kind of difference: the first generation of defaults in which it holds up a cutover. Any other kind always does. */
+const strictFrom: { readonly [kind: string]: number } = {
+  variable: 4,
+  view: 7,
+  sequence: 7,
+  counter: Number.POSITIVE_INFINITY,
+};
 
 /** `defaults`: the generation with which the standby was formed. */
 export const sortDifferences = <T extends Named & { readonly kind: string }>(
@@ -27,7 +32,7 @@ export const sortDifferences = <T extends Named & { readonly kind: string }>(
   differences: [],
   ...Object.groupBy(all, (one) => {
     if (isAccepted(one, accepted)) return 'accepted';
-    return one.kind === 'variable' && defaults < strictDefaults ? 'warnings' : 'differences';
+    return defaults < (strictFrom[one.kind] ?? 0) ? 'warnings' : 'differences';
   }),
 });
 

@@ -9,7 +9,18 @@ import { settingsToAdd } from './accept.ts';
 export interface Difference {
   /** A table or another object, an account, or a variable. */
   readonly name: string;
-  readonly kind: 'rows' | 'rounded' | 'missing' | 'extra' | 'unknown' | 'definition' | 'grants' | 'variable';
+  readonly kind:
+    | 'rows'
+    | 'rounded'
+    | 'missing'
+    | 'extra'
+    | 'unknown'
+    | 'definition'
+    | 'grants'
+    | 'variable'
+    | 'view'
+    | 'sequence'
+    | 'counter';
   readonly because: string;
   /** The value in `settings` that carries a variable over. */
   readonly setting?: string;
@@ -21,7 +32,7 @@ export interface Comparison {
   /** These stand in the way of a cutover. */
   readonly differences: readonly Difference[];
   readonly accepted?: readonly Difference[];
-  /** What the release that formed the standby did not compare. */
+  /** An AUTO_INCREMENT that is behind, and what the release that formed the standby did not compare. */
   readonly warnings?: readonly Difference[];
 }
 

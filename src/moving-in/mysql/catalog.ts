@@ -35,13 +35,15 @@ export interface SchemaObject {
   readonly type: string;
   /** As SQL. */
   readonly name: string;
-  /** A stored program's statements, if the account may see them. Spaces and a last semicolon are left out, as a dump may change them. */
+  /** A view's query or a stored program's statements, if the account may see them. Spaces and a last semicolon are left out, as a dump may change them. */
   readonly body?: string;
 }
 
 export const objectsOn = async ({ ask }: Session): Promise<readonly SchemaObject[]> => {
   const questions = [
-    "SELECT table_schema AS db, table_name AS name, table_type AS type FROM information_schema.tables WHERE table_type IN ('VIEW', 'SEQUENCE')",
+    "SELECT table_schema AS db, table_name AS name, table_type AS type FROM information_schema.tables WHERE table_type = 'SEQUENCE'",
+    `SELECT table_schema AS db, table_name AS name, 'view' AS type,
+      CONCAT(security_type, check_option, NULLIF(view_definition, '')) AS body FROM information_schema.views`,
     "SELECT trigger_schema AS db, trigger_name AS name, 'trigger' AS type, action_statement AS body FROM information_schema.triggers",
     "SELECT event_schema AS db, event_name AS name, 'event' AS type, event_definition AS body FROM information_schema.events",
     'SELECT routine_schema AS db, routine_name AS name, routine_type AS type, routine_definition AS body FROM information_schema.routines',

@@ -7,7 +7,7 @@ import {
   valueDifference,
 } from '../../backup/mysql/table/compare.ts';
 import { type Column, columnsOf, readingStart, sqlName } from '../../backup/mysql/table/definition.ts';
-import { definitionOf } from '../../backup/mysql/table/exact-definition.ts';
+import { counterOf, definitionOf } from '../../backup/mysql/table/exact-definition.ts';
 import { withSession } from '../../host/sql/mysql2.ts';
 import type { Session, SqlEndpoint } from '../../host/sql/port.ts';
 import { messageOf } from '../../lib/message.ts';
@@ -18,6 +18,7 @@ import { executedIn } from '../../services/mysql/source/observe.ts';
 import type { Comparison, Difference } from '../report.ts';
 import { accountDifferences, readAccounts } from './accounts.ts';
 import { objectsOn, type SchemaObject, type Table, tablesOn } from './catalog.ts';
+import { counterDifference, readSequence, type Sequence, sequenceDifference } from './counters.ts';
 import { variableDifferences } from './variables.ts';
 
 export interface Pair {
@@ -132,8 +133,20 @@ const listsOn = async (side: Session, { dialect }: Pair) => {
     ...tables.map((table) => ({ type: 'table', name: sqlName(table) })),
     ...(await objectsOn(side)),
   ];
+  const sequences = new Map<string, Sequence>();
+  for (const { type, name } of objects)
+    if (type === 'sequence') sequences.set(name, await readSequence(side, name));
+  const nextIds = new Map<string, bigint>();
+  // A table that cannot be read is named when its rows are compared.
+  for (const table of tables)
+    await counterOf(side.ask, table).then(
+      (next) => nextIds.set(sqlName(table), next),
+      () => undefined,
+    );
   return {
     tables,
+    sequences,
+    nextIds,
     objects: new Map(objects.map((one) => [`${one.type} ${one.name}`, one])),
     accounts: await readAccounts(side, dialect.name),
   };
@@ -146,12 +159,30 @@ const onlyIn = (one: Lists, other: Lists, kind: Difference['kind'], who: string)
     other.objects.has(key) ? [] : { name, kind, because: `only ${who} has this ${type}` },
   );
 
+/** A server prints a view from its parse tree, so a dump or a later version changes its brackets, introducers and names of columns. */
+const loosely = (query: string): string =>
+  query.replaceAll(/AS`(?:[^`]|``)*`|_(?:utf8(?:mb[34])?|latin1)(?=\\?')|[()]/g, '');
+
 const bodyDifferences = (theirs: Lists, ours: Lists): readonly Difference[] =>
-  [...theirs.objects].flatMap(([key, { type, name, body }]) =>
-    body === undefined || (ours.objects.get(key)?.body ?? body) === body
-      ? []
-      : { name, kind: 'definition', because: `this ${type} has other statements` },
-  );
+  [...theirs.objects].flatMap(([key, { type, name, body }]): readonly Difference[] => {
+    const copy = ours.objects.get(key)?.body;
+    if (body === undefined || copy === undefined) return [];
+    if (type === 'view')
+      return loosely(body) === loosely(copy)
+        ? []
+        : [{ name, kind: 'view', because: 'this view has another query' }];
+    return body === copy ? [] : [{ name, kind: 'definition', because: `this ${type} has other statements` }];
+  });
+
+const counterDifferences = (theirs: Lists, ours: Lists): readonly Difference[] => [
+  ...[...theirs.sequences].flatMap(([name, sequence]) =>
+    sequenceDifference(name, sequence, ours.sequences.get(name) ?? sequence),
+  ),
+  ...theirs.tables.flatMap((table) => {
+    const next = theirs.nextIds.get(sqlName(table)) ?? 1n;
+    return counterDifference(table, next, ours.nextIds.get(sqlName(table)) ?? next);
+  }),
+];
 
 export const compare = async (pair: Pair, doing: (line: string) => void): Promise<Comparison> => {
   const [theirs, ours] = await withBoth(pair, async (source, own) => {
@@ -165,6 +196,7 @@ export const compare = async (pair: Pair, doing: (line: string) => void): Promis
     ...onlyIn(theirs, ours, 'missing', 'the source'),
     ...onlyIn(ours, theirs, 'extra', 'this cluster'),
     ...bodyDifferences(theirs, ours),
+    ...counterDifferences(theirs, ours),
   ];
   for (const table of theirs.tables.filter((one) => ours.objects.has(`table ${sqlName(one)}`))) {
     doing(`comparing ${sqlName(table)}`);

@@ -21,6 +21,8 @@ const contents = [
   "INSERT INTO readings VALUES (52.5200066, '2026-07-01 12:00:00')",
   'CREATE TRIGGER counted AFTER INSERT ON readings FOR EACH ROW DELETE FROM votes',
   'CREATE VIEW recent AS SELECT * FROM readings',
+  "CREATE VIEW liked AS SELECT id, CONCAT('é', r), NOT (id > 1 OR d IN ('a', 'b')) FROM votes WHERE r = 'ok'",
+  'CREATE TABLE tickets (id INT AUTO_INCREMENT PRIMARY KEY) AUTO_INCREMENT = 50',
   "CREATE EVENT nightly ON SCHEDULE EVERY 1 DAY STARTS '2037-01-01' DO DELETE FROM readings",
 ];
 
@@ -93,6 +95,8 @@ describe.each(['mariadb', 'mysql'] as const)('%s', { timeout: 600_000 }, (dialec
           'REVOKE reading FROM ann',
           "ALTER USER reporter IDENTIFIED BY 'another-secret'",
           'DROP VIEW shop.recent',
+          'ALTER VIEW shop.liked AS SELECT id FROM shop.votes',
+          'ALTER TABLE shop.tickets AUTO_INCREMENT = 9',
           'ALTER EVENT shop.nightly DO DELETE FROM shop.votes',
         ],
         ...["ALTER TABLE shop.votes ALTER d SET DEFAULT '🙃'", 'UPDATE shop.readings SET at = NULL'],
@@ -103,6 +107,8 @@ describe.each(['mariadb', 'mysql'] as const)('%s', { timeout: 600_000 }, (dialec
         '`reporter`@`%`': 'its login or its limits differ',
         '`shop`.`nightly`': 'this event has other statements',
         '`shop`.`recent`': 'only the source has this view',
+        '`shop`.`liked`': 'this view has another query',
+        '`shop`.`tickets`': expect.stringContaining('its next id is 50 on the source, and 9 here'),
         '`shop`.`readings`': 'the values of column `at` differ',
         '`shop`.`votes`': 'the definition differs in column `d`',
       });
@@ -147,5 +153,13 @@ it("keeps the earlier versions of MariaDB's rows, and the next value of a sequen
     'SELECT *, row_start, row_end FROM shop.prices FOR SYSTEM_TIME ALL ORDER BY 1, 3',
     'SELECT NEXTVAL(shop.numbers)',
   ];
-  expect(await onFilled((ask) => ask(...questions))).toEqual(await source(...questions));
+  await onFilled(async (ask, compared) => {
+    const found = async () => (await compared()).differences.filter(({ kind }) => kind === 'sequence');
+    expect(await found()).toEqual([]);
+    expect(await ask('SET sql_log_bin = 0', ...questions)).toEqual(
+      await source('SET sql_log_bin = 0', ...questions),
+    );
+    await ask('SET sql_log_bin = 0', 'ALTER SEQUENCE shop.numbers RESTART 71');
+    expect(await found()).toMatchObject([{ because: expect.stringContaining('would repeat values') }]);
+  });
 }, 600_000);

@@ -92,6 +92,10 @@ export const printedLines = async (ask: Session, name: TableName): Promise<reado
     .split(/\n(?=\))/)
     .flatMap((part, n) => (n === 0 ? part.split(/,?\n/) : [part]));
 
+/** The next value of AUTO_INCREMENT. MySQL's information_schema may be a day old. */
+export const counterOf = async (ask: Session, name: TableName): Promise<bigint> =>
+  BigInt(/^\).* AUTO_INCREMENT=(\d+)/m.exec((await printedLines(ask, name)).join('\n'))?.[1] ?? 1);
+
 export const definitionOf = async (
   ask: Session,
   name: TableName,

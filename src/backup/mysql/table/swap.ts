@@ -9,7 +9,7 @@ import type { ServerKind } from '../full/kind.ts';
 import type { DialectName } from '../full/manifest.ts';
 import { type Attachment, attachmentsOf, referencesTo } from './attachments.ts';
 import { type Session, sessionOn, showName, sqlName, type TableName, typeOf } from './definition.ts';
-import { definitionOf, printedLines } from './exact-definition.ts';
+import { counterOf, definitionOf } from './exact-definition.ts';
 
 export interface Swap {
   readonly dialect: DialectName;
@@ -46,10 +46,6 @@ export const finishByHand = (
   socket: string,
 ): string =>
   `fix the cause and finish the replacement, ignoring errors from steps that already ran: ${clients.load[0]} --socket=${shellWord(socket)} --force < ${scriptPath}; then remove that file`;
-
-/** The next value of AUTO_INCREMENT. MySQL's information_schema may be a day old. */
-const counterOf = async (live: Session, name: TableName): Promise<bigint> =>
-  BigInt(/^\).* AUTO_INCREMENT=(\d+)/m.exec((await printedLines(live, name)).join('\n'))?.[1] ?? 0);
 
 /**
  * Triggers and foreign keys follow a renamed table, so they are dropped before the swap and made again after it. Returns the
