@@ -267,11 +267,19 @@ describe('architecture', () => {
     expect(valueImports(deciding, without(files('host/', 'providers/'), files('.*/port.ts')))).toEqual([]);
   });
 
-  it("PostgreSQL's moves query an application's relations only through readAsOwner, because even a plan runs its owner's code", () => {
-    const byName =
-      /\b(FROM|JOIN|INTO|UPDATE|COPY)\s+(ONLY\s+)?(\$\{(?!(relations|moved|slot|catalog|clientsIn|identifier\(role\))\W)|%[\d$]*[sI](?!`|'\s*,))|query_to_xml/;
-    expect(containing(files('moving-in/postgresql/', 'services/postgresql/forecast/'), byName)).toEqual([]);
-    expect(containing(files('host/sql/postgres-owner'), byName)).toHaveLength(1);
+  it("only postgres-owner.ts queries an application's relations, because even a plan runs their owner's code", () => {
+    const catalogs = 'relations|moved|slot|catalog|clientsIn|expressions|objectsIn|catalogs|entries|treeOf';
+    const byName = new RegExp(
+      String.raw`\b(FROM|JOIN|INTO|UPDATE|AS TABLE)\s+(ONLY\s+)?(\$\{(?!(${catalogs})\W)|%[\d$]*[sI])|query_to_xml`,
+    );
+    // A privilege is revoked FROM a role.
+    const allowed = /ownersSql`[^`]*`|REVOKE .*/g;
+    const breaking = (some: Files): Files =>
+      some.filter((file) => byName.test(textOf(file).replaceAll(allowed, '')));
+    expect(
+      breaking(files('moving-in/postgresql/', 'backup/pgbackrest/', 'upgrade/check/postgresql/')),
+    ).toEqual([]);
+    expect(breaking(files('host/sql/postgres-owner'))).toHaveLength(1);
   });
 
   it('every file opens with its purpose', () => {

@@ -1,5 +1,6 @@
 /** Copies rows between two servers on this host, and compares them. */
 import { complaint, succeeded } from '../../host/processes/failed.ts';
+import { readAsOwner } from '../../host/sql/postgres-owner.ts';
 import { type PostgresSession, withPostgresSession } from '../../host/sql/postgres-session.ts';
 import { OperatorError } from '../../model/errors.ts';
 import { superuserSession } from '../../model/postgresql-session.ts';
@@ -56,15 +57,20 @@ export const withDatabase = <T>(
     },
   );
 
+/** Arguments: psql, the first statement, the writer's socket, port and statement, the reader's socket and port. It reads its statements from the input. */
 const pipeScript = `set -o pipefail
-run() { "$0" --no-psqlrc --no-password --quiet --set=VERBOSITY=terse --host="$2" --port="$3" --command="$1" --command="$4"; }
-run "$1" "$2" "$3" "$4" | run "$1" "$5" "$6" "$7"`;
+run() { "$0" --no-psqlrc --no-password --quiet --set=VERBOSITY=terse --set=ON_ERROR_STOP=1 --host="$2" --port="$3" --command="$1" "$4"; }
+run "$1" "$5" "$6" --file=- | run "$1" "$2" "$3" --command="$4"`;
 
-/** `into`: a table with its columns, in the database of the same name. After a failure it may have some of the rows. */
+/**
+ * `columns`: in brackets. `into`: a table in the database of the same name, which may have some of the rows after a failure.
+ * COPY of a table plans nothing, so the reader runs no owner's code. The writer runs the checks that `into` has.
+ */
 export const copyRows = async (
   work: Work,
   from: Database,
-  query: string,
+  tables: readonly string[],
+  columns: string,
   to: Socket,
   into: string,
 ): Promise<void> => {
@@ -75,29 +81,32 @@ export const copyRows = async (
     PGCLIENTENCODING: isRaw ? 'SQL_ASCII' : 'UTF8',
   };
   const psql = await programOf(work, from.at.version, 'psql');
-  const reader = [from.at.socketDirectory, `${from.at.port}`, `COPY (${query}) TO STDOUT`];
-  const writer = [to.socketDirectory, `${to.port}`, `COPY ${into} FROM STDIN`];
-  const result = await runAsServer(work, ['bash', '-c', pipeScript, psql, noTimeout, ...reader, ...writer], {
+  const reader = [from.at.socketDirectory, `${from.at.port}`];
+  const writer = [to.socketDirectory, `${to.port}`, `COPY ${into} ${columns} FROM STDIN`];
+  const result = await runAsServer(work, ['bash', '-c', pipeScript, psql, noTimeout, ...writer, ...reader], {
     env,
+    input: tables.map((table) => `COPY ${table} ${columns} TO STDOUT;\n`).join(''),
   });
   if (!succeeded(result))
     throw new OperatorError('failed', `COPY: ${complaint(result)}`, 'fix the cause, and run this again');
 };
 
-/** Reads the table once. `rows`: what follows FROM. The columns are quoted. */
+/** Reads each of the tables once, and adds them up. The columns are quoted. */
 export const checksumsOf = async (
-  { value }: PostgresSession,
-  rows: string,
+  session: PostgresSession,
+  tables: readonly string[],
   columns: readonly string[],
 ): Promise<Checksums> => {
   // A row's text comes from the types' own output, whatever casts there are.
   const sums = [columns.join(), ...columns].map(
-    (some) => `sum(hashtextextended(ROW(${some})::text COLLATE "C", 0))`,
+    (some) => `coalesce(sum(hashtextextended(ROW(${some})::text COLLATE "C", 0)), 0)`,
   );
-  const [count, whole, ...each] =
-    (await value<readonly (string | null)[]>(
-      `SELECT ARRAY[count(*), ${sums.join()}]::text[] FROM ${rows}`,
-    )) ?? [];
+  const query = `SELECT ARRAY[count(*), ${sums.join()}]::text[] AS figures FROM owned`;
+  let totals = Array.from({ length: sums.length + 1 }, () => 0n);
+  for (const table of tables)
+    for (const { figures } of await readAsOwner<{ figures: readonly string[] }>(session, [table], query))
+      totals = totals.map((total, n) => total + BigInt(figures[n] ?? 0));
+  const [count, whole, ...each] = totals;
   return {
     rows: Number(count),
     whole: String(whole),

@@ -1,9 +1,12 @@
 /** `restore --table` brings the tables of an old PostgreSQL schema back exactly, or changes nothing. One server stands for the restored data. */
+
+import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { loadTables } from '../../../src/backup/pgbackrest/jobs/restore-table.ts';
 import { withDatabase } from '../../../src/backup/pgbackrest/rows.ts';
 import { wantedTables } from '../../../src/backup/pgbackrest/table/names.ts';
 import { client } from '../../../src/backup/pgbackrest/tool.ts';
+import { hostileSchema, notByOwner, spyLog } from '../../support/postgresql/hostile-schema.ts';
 import { oldShop } from '../../support/postgresql/old-shop.ts';
 import { type PlainServer, startPlainServer } from '../../support/postgresql/plain.ts';
 
@@ -78,7 +81,9 @@ describe.for([15, 17])('PostgreSQL %i', { timeout: 300_000 }, (version) => {
     ]);
     expect(done[5]?.leftOut).toEqual(['the rows of public.capitals, which inherits from it']);
     for (const table of ['customers', 'orders', 'events'])
-      expect(await sql(`TABLE ${table}_restored_19700101000000`)).toBe(await sql(`TABLE ${table}`));
+      expect(await sql(`TABLE ${table}_restored_19700101000000 ORDER BY id`)).toBe(
+        await sql(`TABLE ${table} ORDER BY id`),
+      );
     expect(await dump(withoutCopies)).toBe(before);
     await expect(sql('SET ROLE clerk; TABLE customers_restored_19700101000000')).rejects.toThrow(
       'permission denied',
@@ -199,6 +204,39 @@ describe.for([15, 17])('PostgreSQL %i', { timeout: 300_000 }, (version) => {
       await expect(replace('bare', table)).rejects.toMatchObject(refusal(text));
     expect(await dump()).toBe(before);
   });
+
+  it.for([
+    'DELETE FROM den; DELETE FROM lair',
+    'ALTER TABLE lair DROP next, DROP CONSTRAINT sound, ADD later watched; DROP TABLE den_all',
+    'DROP TABLE den, lair',
+  ])("runs an owner's code only as that owner, after %s", async (mistake) => {
+    const { replace, load, sql } = await shop(`SET ROLE shop; ${hostileSchema}`);
+    const spied = spyLog(...[then, live].map(({ top }) => join(top, 'home/log')));
+    await sql(mistake);
+    spied();
+    expect(await load(['lair', 'den'], false)).toMatchObject([{ rows: 1 }, { rows: 1 }]);
+    expect(await replace('lair', 'den')).toMatchObject([{ rows: 1 }, { rows: 1 }]);
+    const calls = spied();
+    expect(calls).toEqual(expect.arrayContaining(['shop in check', 'shop in domain', 'shop in partition']));
+    expect(notByOwner(calls)).toEqual([]);
+  });
+
+  it.for(['DELETE FROM vault.ledger', 'DROP TABLE vault.ledger'])(
+    'lends an owner what it lacks, and leaves all rights as they were, after %s',
+    async (mistake) => {
+      const { replace, sql, dump } =
+        await shop(`CREATE SCHEMA vault; CREATE TABLE vault.kinds (id int PRIMARY KEY); INSERT INTO vault.kinds VALUES (1);
+      CREATE FUNCTION vault.seal() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW; END'; REVOKE ALL ON FUNCTION vault.seal FROM PUBLIC;
+      CREATE TABLE vault.ledger (id int GENERATED ALWAYS AS IDENTITY PRIMARY KEY, kind int REFERENCES vault.kinds); INSERT INTO vault.ledger (kind) VALUES (1);
+      CREATE TRIGGER sealed BEFORE INSERT ON vault.ledger FOR EACH ROW EXECUTE FUNCTION vault.seal();
+      ALTER TABLE vault.ledger OWNER TO shop, ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY; REVOKE DELETE ON vault.ledger FROM shop;
+      GRANT SELECT (kind) ON vault.ledger TO clerk WITH GRANT OPTION; ALTER DEFAULT PRIVILEGES FOR ROLE shop GRANT SELECT ON TABLES TO PUBLIC`);
+      const before = await dump();
+      await sql(mistake);
+      expect(await replace('vault.ledger')).toMatchObject([{ rows: 1, leftOut: [] }]);
+      expect(await dump(withoutCopies)).toBe(before);
+    },
+  );
 
   it('leaves nothing behind when it is interrupted', async () => {
     const { load, sql, dump } = await shop();

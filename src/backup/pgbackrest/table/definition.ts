@@ -40,6 +40,8 @@ export interface Part {
   readonly drop: string;
   /** A check that old rows need not pass. */
   readonly isUnchecked: boolean;
+  /** A trigger's function. */
+  readonly routine: string | null;
 }
 
 /** The oids of a table and its partitions, in parentheses. */
@@ -61,6 +63,10 @@ export const relationsOf = ({ ask }: PostgresSession, table: string): Promise<re
 /** What follows FROM, for the rows of its partitions but not of its heirs. */
 export const rowsOf = ({ name, kind }: Pick<Relation, 'name' | 'kind'>): string =>
   kind === 'p' ? name : `ONLY ${name}`;
+
+/** The table or those of its partitions that hold rows. */
+export const leavesOf = (relations: readonly Relation[]): readonly string[] =>
+  relations.flatMap(({ name, kind }) => (kind === 'r' ? name : []));
 
 export const columnsOf = ({ ask }: PostgresSession, table: string): Promise<readonly Column[]> =>
   ask(`SELECT quote_ident(attname) AS name,
@@ -121,6 +127,7 @@ export const partsOf = ({ ask }: PostgresSession, table: string): Promise<readon
           format('DROP TRIGGER %I ON %s', tgname, tgrelid::regclass), false
         FROM pg_trigger WHERE tgrelid IN (TABLE tree) AND NOT tgisinternal AND tgparentid = 0)
     SELECT kind, relid::regclass AS "table", "create", finish, "drop", "isUnchecked",
+      (SELECT tgfoid::regprocedure FROM pg_trigger WHERE kind = 'trigger' AND (tgrelid, tgname) = (relid, name)) AS routine,
       format('%s %I%s', kind, name, ' of ' || nullif(relid, to_regclass(${literal(table)}))::regclass) AS what
     FROM parts ORDER BY array_position(ARRAY[${partKinds.map(literal).join()}], kind), what`);
 

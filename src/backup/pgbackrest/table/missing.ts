@@ -12,6 +12,8 @@ import { exists, partsOf, type Relation, runEach, treeOf } from './definition.ts
 import { foreignKeysAround } from './foreign-keys.ts';
 import { sqlName, type TableName, withSuffix } from './names.ts';
 import { byHand, type Origin, type Servers } from './origin.ts';
+import { changeAs, changeTable, ownerOf } from './owner.ts';
+import { restoreRights, rightsOf } from './rights.ts';
 import { sequencesOf } from './sequences.ts';
 
 const freeName = (name: string): string => identifier(withSuffix(name, `_${randomBytes(3).toString('hex')}`));
@@ -41,11 +43,13 @@ export const defineCopy = async (
   const [copy, moved] = [sqlName(aside), freeName(aside.table)];
   const oid = await restored.value(`SELECT ${literal(table.name)}::regclass::oid`);
   await restored.ask(`ALTER TABLE IF EXISTS ${copy} RENAME TO ${moved}`);
-  await restored.ask(`CREATE TABLE ${copy} (LIKE ${await restored.value(`SELECT ${oid}::regclass`)}
-    INCLUDING ALL EXCLUDING CONSTRAINTS EXCLUDING IDENTITY EXCLUDING STATISTICS)`);
+  const original = String(await restored.value(`SELECT ${oid}::regclass`));
+  await changeTable(restored, original, [
+    `CREATE TABLE ${copy} (LIKE ${original} INCLUDING ALL EXCLUDING CONSTRAINTS EXCLUDING IDENTITY EXCLUDING STATISTICS)`,
+  ]);
   await keepPrivate(restored, copy, table);
   for (const { column } of await sequencesOf(restored, copy))
-    await restored.ask(`ALTER TABLE ${copy} ALTER ${identifier(column)} DROP DEFAULT`);
+    await changeTable(restored, copy, [`ALTER TABLE ${copy} ALTER ${identifier(column)} DROP DEFAULT`]);
   // The server shortens long names of indexes, and an earlier copy may have the same ones.
   const indexes = await restored.ask<{ readonly name: string; readonly relname: string }>(
     `SELECT oid::regclass AS name, relname FROM pg_class JOIN pg_index ON indexrelid = oid WHERE indrelid = ${literal(copy)}::regclass`,
@@ -77,6 +81,8 @@ const dump = async (work: Work, { at, name }: Database, relations: readonly stri
   const argv = [
     'pg_dump',
     '--schema-only',
+    '--no-owner',
+    '--no-privileges',
     '--encoding=UTF8',
     '--strict-names',
     ...relations.map((one) => `--table=${one}`),
@@ -121,34 +127,74 @@ const missingSequences = async (
   return missing;
 };
 
-/** Without triggers and foreign keys, which are created one by one later. `origins` no longer describe the private server afterwards. */
-export const statementsForMissing = async (
+/** What one role creates. */
+interface Batch {
+  readonly tables: Relation[];
+  readonly sequences: string[];
+}
+
+/** Returns what is missing by who creates it: the owner of the table that it belongs to. */
+const missingByOwner = async (
+  servers: Servers,
+  origins: readonly Origin[],
+): Promise<ReadonlyMap<string, Batch>> => {
+  const { restored, live } = servers;
+  const batches = new Map<string, Batch>();
+  for (const origin of origins) {
+    const { name } = origin.table;
+    for (const { kind, table, drop } of await partsOf(restored, name))
+      if (kind === 'trigger') await changeTable(restored, table, [drop]);
+    for (const { child, drop } of await foreignKeysAround(restored, name))
+      await changeTable(restored, child, [drop]);
+    const owner = (await ownerOf(live, origin.table.parent ?? name)) ?? (await ownerOf(restored, name)) ?? '';
+    const batch = batches.get(owner) ?? { tables: [], sequences: [] };
+    for (const one of origin.relations) if (!(await exists(live, one.name))) batch.tables.push(one);
+    batch.sequences.push(...(await missingSequences(servers, origin)));
+    batches.set(owner, batch);
+  }
+  return batches;
+};
+
+export interface Missing {
+  /** Creates it on the live server, without triggers and foreign keys, which are created one by one later. */
+  readonly create: () => Promise<void>;
+  /** Gives it the owners and grants that it had. */
+  readonly restoreRights: () => Promise<void>;
+}
+
+/** `origins` no longer describe the private server afterwards. */
+export const prepareMissing = async (
   work: Work,
   servers: Servers,
   origins: readonly Origin[],
-): Promise<readonly string[]> => {
+): Promise<Missing> => {
   const { restored, live } = servers;
-  const [tables, sequences, attach]: [Relation[], string[], string[]] = [[], [], []];
-  for (const origin of origins) {
-    const { name } = origin.table;
-    const triggers = (await partsOf(restored, name)).filter(({ kind }) => kind === 'trigger');
-    for (const { drop } of [...triggers, ...(await foreignKeysAround(restored, name))])
-      await restored.ask(drop);
-    for (const one of origin.relations) if (!(await exists(live, one.name))) tables.push(one);
-    sequences.push(...(await missingSequences(servers, origin)));
+  const batches = [...(await missingByOwner(servers, origins))];
+  const tables = batches.flatMap(([, batch]) => batch.tables);
+  const namesOf = (batch: Batch) => [...batch.tables.map(({ name }) => name), ...batch.sequences];
+  const rights = await rightsOf(
+    restored,
+    batches.flatMap(([, batch]) => namesOf(batch)),
+  );
+  const schemas = await missingSchemas(servers, tables);
+  const creations: (() => Promise<void>)[] = [];
+  for (const [owner, batch] of batches.filter(([, one]) => namesOf(one).length > 0)) {
+    const attach: string[] = [];
+    // pg_dump attaches a partition before it creates its indexes, which a parent that has indexes does not allow.
+    for (const { name, parent, bound } of batch.tables) {
+      if (parent === null || tables.some((one) => one.name === parent)) continue;
+      await changeTable(restored, parent, [`ALTER TABLE ${parent} DETACH PARTITION ${name}`]);
+      attach.push(`ALTER TABLE ${parent} ATTACH PARTITION ${name} ${bound}`);
+    }
+    const text = await dump(work, restored, namesOf(batch));
+    const homes = rights.filter(({ name }) => namesOf(batch).includes(name)).map(({ schema }) => schema);
+    creations.push(() => changeAs(live, owner, { schemas: homes }, [text, ...attach]));
   }
-  // pg_dump attaches a partition before it creates its indexes, which a parent that has indexes does not allow.
-  for (const { name, parent, bound } of tables) {
-    if (parent === null || tables.some((one) => one.name === parent)) continue;
-    await restored.ask(`ALTER TABLE ${parent} DETACH PARTITION ${name}`);
-    attach.push(`ALTER TABLE ${parent} ATTACH PARTITION ${name} ${bound}`);
-  }
-  const names = [...tables.map(({ name }) => name), ...sequences];
-  if (names.length === 0) return [];
-  return [
-    ...(await missingSchemas(servers, tables)),
-    await dump(work, restored, names),
-    'RESET search_path',
-    ...attach,
-  ];
+  return {
+    create: async () => {
+      await live.ask(...schemas);
+      for (const create of creations) await create();
+    },
+    restoreRights: () => restoreRights(live, rights),
+  };
 };

@@ -2,6 +2,7 @@
  * Gives a live table the definition and the rows of its origin. Views, grants, policies, publications and other tables' foreign keys
  * hold on to a table and not to its name, so it is changed in place.
  */
+import { type OwnersSql, ownersSql } from '../../../host/sql/postgres-owner.ts';
 import type { Database } from '../rows.ts';
 import {
   type Column,
@@ -15,40 +16,43 @@ import {
 } from './definition.ts';
 import { foreignKeysAround } from './foreign-keys.ts';
 import type { Origin } from './origin.ts';
+import { changeTable } from './owner.ts';
+import { stagedRows } from './staging.ts';
 import { unlessMisfit } from './transaction.ts';
 
 /** Functions in checks and indexes often name others without a schema. */
-const withUsualPath = ({ table }: Origin, ...statements: readonly string[]): readonly string[] => [
-  `SET search_path = pg_catalog, ${table.schema}, public`,
-  ...statements,
-  'RESET search_path',
-];
+const usualPath = ({ table }: Origin): string => `SET search_path = pg_catalog, ${table.schema}, public`;
 
 /** The session silences all triggers and rules but those that are enabled for replicas. */
-const writeSilently = async (live: Database, origin: Origin, statement: string): Promise<void> => {
+const writeSilently = async (live: Database, origin: Origin, statement: OwnersSql): Promise<void> => {
   const loud = await live.ask<{ readonly off: string; readonly on: string }>(`SELECT
       format('ALTER TABLE ONLY %s DISABLE %s %I', relid::regclass, kind, name) AS off,
       format('ALTER TABLE ONLY %s ENABLE %s %s %I', relid::regclass, CASE mode WHEN 'A' THEN 'ALWAYS' ELSE 'REPLICA' END, kind, name) AS "on"
     FROM (SELECT tgrelid, 'TRIGGER', tgname, tgenabled FROM pg_trigger
       UNION ALL SELECT ev_class, 'RULE', rulename, ev_enabled FROM pg_rewrite) AS hooks (relid, kind, name, mode)
     WHERE relid IN ${treeOf(origin.table.name)} AND mode IN ('A', 'R')`);
-  await live.ask(
+  await changeTable(live, origin.table.name, [
     ...loud.map(({ off }) => off),
-    ...withUsualPath(origin, statement),
+    usualPath(origin),
+    statement,
     ...loud.map(({ on }) => on),
-  );
+  ]);
 };
 
 /** TRUNCATE would block readers, show older snapshots an empty table, and is refused by other tables' foreign keys. */
 export const empty = (live: Database, origin: Origin): Promise<void> =>
-  writeSilently(live, origin, `DELETE FROM ${rowsOf(origin.table)}`);
+  writeSilently(live, origin, ownersSql`DELETE FROM ${rowsOf(origin.table)}`);
 
-type Droppable = Pick<Part, 'create' | 'drop'>;
+type Droppable = Pick<Part, 'table' | 'create' | 'drop'>;
 
 /** Returns the statements that had created them. */
-const dropOthers = async (live: Database, present: readonly Droppable[], wanted: readonly Droppable[]) => {
+const dropOthers = async (
+  live: Database,
+  present: readonly Droppable[],
+  wanted: readonly Pick<Part, 'create'>[],
+) => {
   const others = present.filter(({ create }) => !wanted.some((one) => one.create === create));
-  await live.ask(...others.map(({ drop }) => drop));
+  for (const { table, drop } of others) await changeTable(live, table, [drop]);
   return others
     .map(({ create }) => create)
     .filter((create) => !wanted.some((one) => comparable(one.create) === comparable(create)));
@@ -61,7 +65,9 @@ const wasThere = ({ relations }: Origin, table: string): boolean =>
 export const dropLaterKeys = async (live: Database, origin: Origin): Promise<readonly string[]> =>
   dropOthers(
     live,
-    (await foreignKeysAround(live, origin.table.name)).filter(({ child }) => wasThere(origin, child)),
+    (await foreignKeysAround(live, origin.table.name))
+      .filter(({ child }) => wasThere(origin, child))
+      .map((key) => ({ ...key, table: key.child })),
     origin.keys,
   );
 
@@ -99,8 +105,12 @@ export const alterColumns = async (
     if (now === undefined) return [`ADD COLUMN ${name} ${type} ${generated}`];
     return now.type === type ? [] : [`ALTER COLUMN ${name} TYPE ${type} USING NULL`];
   });
-  for (const change of [...later.map(({ name }) => `DROP COLUMN ${name}`), ...changes])
-    await live.ask(`ALTER TABLE ${table.name} ${change}`);
+  const all = [...later.map(({ name }) => `DROP COLUMN ${name}`), ...changes];
+  await changeTable(
+    live,
+    table.name,
+    all.map((change) => `ALTER TABLE ${table.name} ${change}`),
+  );
   return later.map(({ name, type, generated }) =>
     `ALTER TABLE ${table.name} ADD COLUMN ${name} ${type} ${generated}`.trim(),
   );
@@ -109,23 +119,23 @@ export const alterColumns = async (
 /** Inserts the rows of `staged`, and creates the parts that are missing. Returns the triggers that no longer fit. */
 export const fill = async (live: Database, origin: Origin, staged: string): Promise<readonly string[]> => {
   const { table, columns, parts } = origin;
-  const { list, target } = writable(columns);
+  const { target } = writable(columns);
   const present = await partsOf(live, table.name);
   const lifted = present.filter(({ isUnchecked }) => isUnchecked);
-  await live.ask(...lifted.map(({ drop }) => drop));
+  for (const part of lifted) await changeTable(live, part.table, [part.drop]);
   await writeSilently(
     live,
     origin,
-    `INSERT INTO ${table.name} ${target} OVERRIDING SYSTEM VALUE SELECT ${list} FROM ${staged}`,
+    ownersSql`INSERT INTO ${table.name} ${target} OVERRIDING SYSTEM VALUE ${(await stagedRows(live, staged, table.name)).ownersSql}`,
   );
   const missing = parts.filter(({ what }) => !present.some((one) => one.what === what));
   const leftOut: string[] = [];
-  for (const { kind, what, create, finish } of [...lifted, ...missing]) {
-    if (kind !== 'trigger') await live.ask(...withUsualPath(origin, create, finish));
-    const because = kind === 'trigger' ? await unlessMisfit(live, create, finish) : undefined;
+  for (const { kind, table: on, what, create, finish, routine } of [...lifted, ...missing]) {
+    const creating = () => changeTable(live, on, [usualPath(origin), create, finish], { routine });
+    const because = await (kind === 'trigger' ? unlessMisfit(live, creating) : creating());
     if (because !== undefined) leftOut.push(`${what} (${because})`);
   }
-  await live.ask(...withUsualPath(origin, `ANALYZE ${table.name}`));
+  await changeTable(live, table.name, [usualPath(origin), `ANALYZE ${table.name}`]);
   return leftOut;
 };
 

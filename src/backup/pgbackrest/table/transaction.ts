@@ -15,13 +15,15 @@ export const isMisfit = (error: unknown): error is PostgresError =>
 
 const isLockConflict = (error: unknown): boolean => hasState(error, /^(55P03|40P01)/);
 
-/** Runs all statements or none. Returns why not. */
+/** Makes the whole change or none of it. Returns why not. */
 export const unlessMisfit = async (
   { ask }: PostgresSession,
-  ...statements: readonly string[]
+  change: () => Promise<void>,
 ): Promise<string | undefined> => {
   try {
-    await ask('SAVEPOINT attempt', ...statements, 'RELEASE attempt');
+    await ask('SAVEPOINT attempt');
+    await change();
+    await ask('RELEASE attempt');
     return undefined;
   } catch (error) {
     if (!isMisfit(error)) throw error;

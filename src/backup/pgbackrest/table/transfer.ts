@@ -2,6 +2,8 @@
  * Moves tables of one database from a private server on restored data into the live primary. Their rows wait in unlogged tables.
  * One transaction then puts them in place, and commits only if each table equals its origin.
  */
+
+import { ownersSql } from '../../../host/sql/postgres-owner.ts';
 import { showSize } from '../../../lib/quantity.ts';
 import { OperatorError } from '../../../model/errors.ts';
 import type { Doing } from '../../backups.ts';
@@ -10,13 +12,24 @@ import { type Checksums, valueDifference } from '../../runner/checksums.ts';
 import { freeBytes } from '../../store/room.ts';
 import { checksumsOf, copyRows, type Database, withDatabase } from '../rows.ts';
 import type { Work } from '../tool.ts';
-import { columnsOf, dependentsOf, exists, relationsOf, rowsOf, treeOf, writable } from './definition.ts';
+import {
+  columnsOf,
+  dependentsOf,
+  exists,
+  leavesOf,
+  relationsOf,
+  rowsOf,
+  treeOf,
+  writable,
+} from './definition.ts';
 import { addForeignKeys, foreignKeysAround, markOrphans } from './foreign-keys.ts';
-import { defineCopy, forgetDroppedRoles, keepPrivate, statementsForMissing } from './missing.ts';
+import { defineCopy, forgetDroppedRoles, keepPrivate, type Missing, prepareMissing } from './missing.ts';
 import { showName, sqlName, type WantedTable } from './names.ts';
 import { besideInstead, byHand, type Origin, originOf, refuseMisfit, type Servers } from './origin.ts';
+import { changeTable } from './owner.ts';
 import { alterColumns, definitionDifferences, dropLaterKeys, dropLaterParts, empty, fill } from './refill.ts';
 import { advanceSequences, type Sequence, sequencesOf } from './sequences.ts';
+import { createStaged, dropStaging, staging } from './staging.ts';
 import { inTransaction, isMisfit } from './transaction.ts';
 
 export interface Transfer extends Work, Servers {
@@ -35,9 +48,6 @@ interface Load extends WantedTable {
   readonly leftOut: readonly string[];
 }
 
-const staging = 'hostkeel_restoring';
-const dropStaging = `DROP SCHEMA IF EXISTS ${staging} CASCADE`;
-
 const columnNames = ({ columns }: Pick<Origin, 'columns'>): readonly string[] =>
   columns.map(({ name }) => name);
 
@@ -49,15 +59,10 @@ const stage = async (
 ): Promise<Load> => {
   const { restored, live, replaces, doing } = transfer;
   const { table, columns } = origin;
-  const { list, target } = writable(columns);
-  await live.ask(
-    `CREATE UNLOGGED TABLE ${staged} (${columns.map(({ name, type }) => `${name} ${type}`).join()})`,
-  );
-  // Default privileges must not show these rows to anybody.
-  await live.ask(`ALTER TABLE ${staged} ENABLE ROW LEVEL SECURITY`);
-  const checksums = await checksumsOf(restored, rowsOf(table), columnNames(origin));
+  await createStaged(live, staged, columns);
+  const checksums = await checksumsOf(restored, leavesOf(origin.relations), columnNames(origin));
   doing(`loading the rows of ${showName(wanted.name)} into the primary: ${checksums.rows}`);
-  await copyRows(transfer, restored, `SELECT ${list} FROM ${rowsOf(table)}`, live.at, `${staged} ${target}`);
+  await copyRows(transfer, restored, leavesOf(origin.relations), writable(columns).target, live.at, staged);
   const leftOut = [
     ...table.heirs.map((heir) => `the rows of ${heir}, which inherits from it`),
     ...columns
@@ -144,17 +149,18 @@ const stageAll = async (transfer: Transfer): Promise<readonly Load[]> => {
 
 const keepAside = async (live: Database, { origin, aside }: Load): Promise<void> => {
   const [table = origin.table] = await relationsOf(live, origin.table.name);
-  await live.ask(`CREATE TABLE ${sqlName(aside)} AS TABLE ${rowsOf(table)}`);
+  await changeTable(live, table.name, [ownersSql`CREATE TABLE ${sqlName(aside)} AS TABLE ${rowsOf(table)}`]);
   await keepPrivate(live, sqlName(aside), table);
 };
 
 const compare = async ({ live, doing }: Transfer, { name, origin, checksums }: Load): Promise<void> => {
   doing(`comparing ${showName(name)} with its origin`);
   const parts = await definitionDifferences(live, origin);
+  const leaves = leavesOf(await relationsOf(live, origin.table.name));
   const difference =
     parts.length > 0
       ? `the primary has another definition of ${parts.join(', ')}`
-      : valueDifference(checksums, await checksumsOf(live, rowsOf(origin.table), columnNames(origin)));
+      : valueDifference(checksums, await checksumsOf(live, leaves, columnNames(origin)));
   if (difference !== undefined)
     throw new OperatorError(
       'failed',
@@ -186,7 +192,7 @@ const connect = async (live: Database, { origin, isPresent }: Load): Promise<rea
 const putInPlace = async (
   transfer: Transfer,
   loads: readonly Load[],
-  missing: readonly string[],
+  missing: Missing,
 ): Promise<readonly RestoredTable[]> => {
   const { live, replaces } = transfer;
   const tables = loads.map((load) => ({
@@ -204,8 +210,9 @@ const putInPlace = async (
   }
   for (const { origin, undone } of present)
     undone.push(...(await dropLaterParts(live, origin)), ...(await alterColumns(live, origin)));
-  await live.ask(...missing);
+  await missing.create();
   for (const { origin, staged, leftOut } of tables) leftOut.push(...(await fill(live, origin, staged)));
+  await missing.restoreRights();
   for (const table of tables) table.leftOut.push(...(await connect(live, table)));
   const done: RestoredTable[] = [];
   for (const table of tables) {
@@ -248,7 +255,7 @@ export const transferTables = async (transfer: Transfer): Promise<readonly Resto
   const { live, replaces } = transfer;
   try {
     const loads = await stageAll(transfer);
-    const missing = await statementsForMissing(
+    const missing = await prepareMissing(
       transfer,
       transfer,
       loads.map(({ origin }) => origin),
@@ -264,7 +271,7 @@ export const transferTables = async (transfer: Transfer): Promise<readonly Resto
     throw new OperatorError(
       'refused',
       `${live.name} no longer fits what the backup has, so none of its tables is changed: ${error.message}${detail}`,
-      `create what is missing, or rename or drop what is in the way, and run this again; or ${replaces ? besideInstead : byHand}`,
+      `${error.code === '42501' ? "the table's owner makes these changes, so give it that right" : 'create what is missing, or rename or drop what is in the way'}, and run this again; or ${replaces ? besideInstead : byHand}`,
     );
   } finally {
     // What stays is dropped by the next run.

@@ -86,17 +86,16 @@ const copyTable = async (
   table: string,
 ): Promise<string | undefined> => {
   const columns = await columnsOf(old, table);
-  const { list, target } = writable(columns);
+  const { target } = writable(columns);
   const sumsOn = (side: Database) =>
     checksumsOf(
       side,
-      `ONLY ${table}`,
+      [table],
       columns.map(({ name }) => name),
     );
   return (
-    (await refusalOf(
-      copyRows(work, old, `SELECT ${list} FROM ONLY ${table}`, next.at, `${table} ${target}`),
-    )) ?? valueDifference(...(await Promise.all([sumsOn(old), sumsOn(next)])))
+    (await refusalOf(copyRows(work, old, [table], target, next.at, table))) ??
+    valueDifference(...(await Promise.all([sumsOn(old), sumsOn(next)])))
   );
 };
 

@@ -16,6 +16,7 @@ import { outputOf, type Socket } from '../../../backup/pgbackrest/tool.ts';
 import { makeDirectoryFor } from '../../../backup/runner/scratch.ts';
 import { mkdir, rm } from '../../../host/files/guarded.ts';
 import { OperatorError } from '../../../model/errors.ts';
+import { ownersFunctions } from '../../../moving-in/postgresql/owners-code.ts';
 import { listDatabases } from '../../../moving-in/postgresql/preflight.ts';
 import { placeForPrograms } from '../programs-place.ts';
 import { type CheckRequest, type Lap, programBytes, stopwatch } from '../rehearsal.ts';
@@ -58,6 +59,11 @@ const rehearse = async (open: OpenRepository, rehearsal: Rehearsal) => {
     to: await versionOf(other),
     defaults: await changedDefaults(live, other),
   }));
+  for (const name of await databasesAt(old)) {
+    const functions = await withDatabase(open, old, name, ownersFunctions);
+    if (functions.length > 0)
+      doing(`the new server will run these functions of ${name} as its superuser: ${functions.join(', ')}`);
+  }
   doing(`copying the schema into ${facts.to}`);
   const findings = [...(await copySchema(open, programs, rehearsal))];
   for (const name of await databasesAt(old))
