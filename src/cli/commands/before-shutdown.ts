@@ -17,12 +17,14 @@ export const command: Command = {
     'hostkeel.shutdown.service runs it.',
   options: [flag('server', 'only the database server stops, so nothing is switched over')],
   run: async (ctx) => {
-    const answer = optionFlag(ctx.options, 'server')
+    const isServer = optionFlag(ctx.options, 'server');
+    const answer = isServer
       ? await askDaemon(ctx, 'POST', '/before-stop', { deadlineMs: deadlinesMs.server })
       : await askDaemon(ctx, 'POST', '/before-shutdown', { deadlineMs: deadlinesMs.host });
     if (answer !== undefined && answer.status !== 200) throw refusalOf(answer);
     const body = answer?.body;
-    ctx.stdout.write(`the shutdown goes on: ${isFields(body) ? body['because'] : 'no agent runs'}\n`);
+    const what = isServer ? 'the server stops' : 'the shutdown goes on';
+    ctx.stdout.write(`${what}: ${isFields(body) ? body['because'] : 'no agent runs'}\n`);
     return 'ok';
   },
 };
