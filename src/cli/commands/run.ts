@@ -65,11 +65,14 @@ const act = async (ctx: CommandContext, log: Log): Promise<void> => {
     void writableByOthers(opened.sources).then((warnings) => {
       for (const { found, remedy } of warnings) log.warn({ remedy }, found);
     });
+    const notify = notifier(ctx.env['NOTIFY_SOCKET']);
+    // systemd turns its watchdog off when it begins to stop the unit, until it is fed again.
+    if (watchdogOf(ctx.env) > 0) ctx.signal.addEventListener('abort', () => notify(['WATCHDOG=1']));
     await runDaemon(
       {
         clock: adapters.clock,
         log,
-        notify: notifier(ctx.env['NOTIFY_SOCKET']),
+        notify,
         paths: ctx.paths,
         watchdogMs: watchdogOf(ctx.env),
         version: programVersion,

@@ -106,7 +106,8 @@ export class Supervision {
     this.#notify(['STATUS=reading the configuration again']);
   }
 
+  /** If the agent ends by itself, this turns systemd's watchdog off, until it is fed again. */
   stopping(): void {
-    this.#notify(['STOPPING=1', 'STATUS=stopping']);
+    this.#notify(['STOPPING=1', 'STATUS=stopping', ...(this.#watchdogMs > 0 ? ['WATCHDOG=1'] : [])]);
   }
 }
