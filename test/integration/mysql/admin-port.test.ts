@@ -123,11 +123,15 @@ describe.each([
     ] as const) {
       await expect(connect(user, password)).rejects.toThrow('Too many connections');
       const counted = await ask(lastingQuestion(name, await state()));
-      expect(counted).toEqual({ lasting: held.length });
+      expect(counted).toMatchObject({ lasting: held.length });
       await ask(`SET GLOBAL max_connections = ${counted?.['lasting']}`);
       await expect(connect('pool', 'pool')).rejects.toThrow('Too many connections');
       await once(() => hold(user, password));
     }
+    // The monitor's new connection may be a brief one, until it has outlasted a look.
+    const first = await ask(lastingQuestion(name, await state()));
+    const second = await ask(lastingQuestion(name, await state(), Number(first?.['newest'])));
+    expect(second).toMatchObject({ lasting: held.length });
     await ask(`SET GLOBAL max_connections = ${limit}`);
   });
 

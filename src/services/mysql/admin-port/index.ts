@@ -35,6 +35,14 @@ type Seen = Observed & { readonly adminPort?: AdminPortState };
 const serverIn = ({ server }: Observed): ServerState | undefined =>
   server.kind === 'known' ? server.value : undefined;
 
+/** A connection that outlasts this is no brief one, ms. */
+const briefMs = 1_000;
+
+/** The highest connection ids of this start of the server: `settled` was seen at least `briefMs` before `newest`. */
+let ids:
+  | { readonly start: string; readonly settled: number; readonly newest: number; readonly at: number }
+  | undefined;
+
 /** Asks nothing of a server that has connections left. Never rejects. */
 const observeAdminPort = async (
   { options }: Input,
@@ -53,8 +61,12 @@ const observeAdminPort = async (
     (earlierIn<Seen>(base)?.adminPort?.isTaken ?? (await isPortTaken(files, port)));
   if (server?.connections?.isFull !== true) return { isTaken };
   const count = async (byAdminPort: boolean) => {
-    const question = lastingQuestion(observed.dialect, server);
+    const start = lastKnown(observed.unit)?.value.invocation ?? '';
+    const earlier = ids?.start === start ? ids : undefined;
+    const question = lastingQuestion(observed.dialect, server, earlier?.settled);
     const [[row] = []] = await sql.query({ socket: options.socket, byAdminPort }, [question], ctx);
+    if (earlier === undefined || base.at.mono - earlier.at >= briefMs)
+      ids = { start, settled: earlier?.newest ?? 0, newest: number(row, 'newest'), at: base.at.mono };
     return { crowd: { lasting: number(row, 'lasting'), byAdminPort } };
   };
   const found = await count(true)

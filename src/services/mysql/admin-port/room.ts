@@ -38,16 +38,18 @@ const everyMs = 500;
 
 /**
  * Counts the connections that `max_connections` applies to, without those that will be gone in a moment: a client would get their
- * places. MariaDB counts its admin port apart.
+ * places. MariaDB counts its admin port apart. `settled`: the highest id at an earlier look. A connection up to that is kept, however
+ * often it asks, as those of Orchestrator's pool are.
  */
-export const lastingQuestion = (dialect: DialectName, { accounts }: ServerState): Text => {
+export const lastingQuestion = (dialect: DialectName, { accounts }: ServerState, settled = 0): Text => {
   const monitors = accounts.filter(({ purpose }) => purpose === 'monitor').map(({ username }) => username);
   const brief = [adminUser, ...monitors].map(quote).join(', ');
   return [
-    `SELECT COUNT(*) AS lasting FROM ${processlistByAddress} WHERE id <> CONNECTION_ID() AND command NOT IN ('Connect', 'Daemon')`,
+    `SELECT MAX(id) AS newest, COUNT(IF(id <> CONNECTION_ID() AND command NOT IN ('Connect', 'Daemon')`,
     " AND user NOT IN ('system user', 'event_scheduler', 'event', 'unauthenticated user')",
     dialect === 'mariadb' ? ` AND user <> '${adminUser}'` : '',
-    ` AND NOT (time < 2 AND (user IN (${brief}) OR (user = 'root' AND address = 'localhost')))`,
+    ` AND NOT (id > ${settled} AND time < 2 AND (user IN (${brief}) OR (user = 'root' AND address = 'localhost'))), 1, NULL))`,
+    ` AS lasting FROM ${processlistByAddress}`,
   ];
 };
 
