@@ -10,7 +10,8 @@ import { serverDifferences } from './compare.ts';
 import { fill } from './fill.ts';
 import { flushedOn } from './link.ts';
 import { preflight } from './preflight.ts';
-import { type Direction, type Move, onServer, wayBackRole, withPair } from './side.ts';
+import { type Copied, type CopyStart, copiedText, measureCopy } from './progress.ts';
+import { type Direction, type Move, onServer, refusalOf, wayBackRole, withPair } from './side.ts';
 import { findDirection, keepLink, type LinkState } from './upkeep.ts';
 
 /** `new`: it has no role of an application yet. `left`: it is writable, and its former source follows it. */
@@ -58,7 +59,25 @@ export interface Survey extends LinkState {
   readonly direction: Direction;
   /** The publisher's position at the start. */
   readonly flushed: bigint;
+  /** While this cluster copies tables. */
+  readonly copied?: Copied | undefined;
 }
+
+/** Undefined if the source does not tell, as while a migration has locked a table. */
+const measureAll = async (
+  move: Move,
+  direction: Direction,
+  copying: readonly string[],
+): Promise<Copied | undefined> => {
+  let sum = { bytes: 0, total: 0 };
+  for (const database of direction.databases) {
+    const measuring = withPair(move, direction, database, (pair) => measureCopy(move, pair, copying));
+    if ((await refusalOf(measuring)) !== undefined) return undefined;
+    const { bytes, total } = await measuring;
+    sum = { bytes: sum.bytes + bytes, total: sum.total + total };
+  }
+  return sum;
+};
 
 /** Keeps all links, and sums their states up. `own` has the lock. */
 export const survey = (move: Move, own: PostgresSession): Promise<Survey> =>
@@ -69,22 +88,27 @@ export const survey = (move: Move, own: PostgresSession): Promise<Survey> =>
     const links: LinkState[] = [];
     for (const database of direction.databases)
       links.push(await withPair(move, direction, database, (pair) => keepLink(move, direction, pair)));
+    const copying = links.flatMap((link) => link.copying);
     return {
       direction,
       flushed,
+      copied:
+        copying.length > 0 && direction.to === move.own
+          ? await measureAll(move, direction, copying)
+          : undefined,
       stopped: links.flatMap(({ stopped }) => stopped),
       differences: [
         ...links.flatMap(({ differences }) => differences),
         ...(await serverDifferences(move, direction, { database: 'postgres', from, to })),
       ],
       tables: links.reduce((sum, { tables }) => sum + tables, 0),
-      copying: links.flatMap(({ copying }) => copying),
+      copying,
       confirmed: links.map(({ confirmed }) => confirmed).reduce(earlier, flushed),
     };
   });
 
-export const copyingText = ({ tables, copying }: LinkState): string =>
-  `it has copied ${tables - copying.length} of ${tables} tables; next: ${copying.slice(0, 3).join(', ')}`;
+export const copyingText = ({ tables, copying, copied }: Survey, start?: CopyStart): string =>
+  `it has copied ${tables - copying.length} of ${tables} tables${copied ? ` (${copiedText(copied, start)})` : ''}; next: ${copying.slice(0, 3).join(', ')}`;
 
 /** When the publisher was at each position that is not confirmed yet. */
 export type Positions = { readonly at: number; readonly flushed: bigint }[];
@@ -94,6 +118,7 @@ export const statusOf = (
   found: Survey,
   positions: Positions,
   now: number,
+  copyStart?: CopyStart,
 ): Omit<FollowStatus, 'at'> => {
   const { direction, stopped, differences, copying, confirmed, flushed } = found;
   positions.push({ at: now, flushed });
@@ -106,7 +131,7 @@ export const statusOf = (
     direction: direction.to === move.own ? 'in' : 'back',
     host: move.source.name,
     seenAt: now,
-    ...(copying.length > 0 && { doing: copyingText(found) }),
+    ...(copying.length > 0 && { doing: copyingText(found, copyStart) }),
     ...(stopped.length + copying.length === 0 && {
       lagSeconds: Math.floor((now - (positions[0]?.at ?? now)) / 1_000),
     }),

@@ -25,6 +25,7 @@ export const runFollow = async (options: BackupOptions, log: (line: string) => v
   let status: Status = { direction: 'in', doing: 'it asks the source', problems: [] };
   let opened: (Opened & { readonly at: number }) | undefined;
   let restMs = 0;
+  let firstSeen: { readonly bytes: number; readonly at: number } | undefined;
   const doing = (line: string): void => {
     log(line);
     status = { ...status, doing: line };
@@ -50,7 +51,9 @@ export const runFollow = async (options: BackupOptions, log: (line: string) => v
       survey({ ...move, signal: limited }, own),
     );
     restMs = Math.min(pace.most, 3 * (performance.now() - began));
-    return statusOf(move, found, positions, Date.now());
+    firstSeen = found.copied && (firstSeen ?? { bytes: found.copied.bytes, at: began });
+    const copyStart = firstSeen && { bytes: firstSeen.bytes, agoMs: began - firstSeen.at };
+    return statusOf(move, found, positions, Date.now(), copyStart);
   };
 
   const reopen = async (): Promise<Opened> => {

@@ -4,7 +4,7 @@ import pg from 'pg';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Secret } from '../../../src/model/secret.ts';
 import { detach } from '../../../src/moving-in/postgresql/detach.ts';
-import { begin } from '../../../src/moving-in/postgresql/follow.ts';
+import { begin, survey } from '../../../src/moving-in/postgresql/follow.ts';
 import { check, giveUpSource } from '../../../src/moving-in/postgresql/jobs.ts';
 import type { Move } from '../../../src/moving-in/postgresql/side.ts';
 import {
@@ -136,6 +136,8 @@ describe.each([13, 17])('from PostgreSQL %i to 17', { timeout: 240_000 }, (versi
     await expect
       .poll(problems, patiently)
       .toContain('the copy of shop.public.narrow has failed, and is tried again');
+    const { bytes = 0, total = 0 } = (await run(survey)).copied ?? {};
+    expect([total - bytes, bytes > 100_000]).toEqual([8_192, true]);
     await own.sql(`${writing} ALTER TABLE narrow ALTER n TYPE int8`);
     await untilFollowing();
   });

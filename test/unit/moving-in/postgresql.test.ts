@@ -2,6 +2,7 @@
 import { expect, it } from 'vitest';
 import { differencesOf } from '../../../src/moving-in/postgresql/differences.ts';
 import { type Positions, type Survey, statusOf } from '../../../src/moving-in/postgresql/follow.ts';
+import { copiedText } from '../../../src/moving-in/postgresql/progress.ts';
 import type { Move } from '../../../src/moving-in/postgresql/side.ts';
 import { sourceVerdicts } from '../../../src/services/postgresql/source/verdict.ts';
 
@@ -44,6 +45,12 @@ it('is degraded while a table is copied, however current the others are', () => 
     outcome: 'degraded',
     because: expect.stringContaining('1 of 2'),
   });
+});
+
+it('gives the time left by the rate since it first saw the copy', () => {
+  const copied = { bytes: 3 * 2 ** 30, total: 5 * 2 ** 30 };
+  expect(copiedText(copied, undefined)).toBe('3 GiB of 5 GiB');
+  expect(copiedText(copied, { bytes: 2 * 2 ** 30, agoMs: 60_000 })).toBe('3 GiB of 5 GiB, 2m left');
 });
 
 it('names each object once, unless it is accepted', () => {
