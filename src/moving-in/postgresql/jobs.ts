@@ -19,6 +19,7 @@ import { readSubscription, tablesOf } from './link.ts';
 import { settingDifferences } from './preflight.ts';
 import { copyPasswords, passwordDifferences } from './roles.ts';
 import { inDatabase, type Move, onServer, withPair, withPairs } from './side.ts';
+import { extensionRows } from './unmovable.ts';
 import { endHandOver, findDirection, lock } from './upkeep.ts';
 
 export type Outcome = Omit<CutoverReport, 'schema' | 'action'>;
@@ -66,10 +67,15 @@ interface Current {
 /** All that is quick to compare. */
 const currentDifferences = async (move: Move, own: PostgresSession, found: Survey): Promise<Current> => {
   const stock = await stockOf(move, found);
-  if (found.direction.to !== move.own) return { differences: found.differences, warnings: stock };
+  const ofTables = [...found.differences];
+  for (const database of found.direction.databases)
+    ofTables.push(
+      ...(await inDatabase(move, found.direction.from, database, extensionRows)).map(asDifference),
+    );
+  if (found.direction.to !== move.own) return { differences: ofTables, warnings: stock };
   await onServer(move, move.admin, (admin) => copyPasswords(move, admin, own));
   const differences = [
-    ...found.differences,
+    ...ofTables,
     ...(await onServer(move, move.source, (source) => settingDifferences(source, own))),
     ...(await passwordDifferences(move, own)),
   ];

@@ -1,6 +1,7 @@
 /** Takes stock of what the open side has besides the moved databases' tables, and a cutover would end or leave behind. */
 import type { PostgresSession } from '../../host/sql/postgres-session.ts';
 import { someNames } from '../../lib/some-names.ts';
+import { ProviderError } from '../../model/errors.ts';
 import { movePrefix } from '../../services/postgresql/source/names.ts';
 import { applicationObjects } from './catalog.ts';
 import { textArray } from './closure.ts';
@@ -70,7 +71,19 @@ const inUnmoved = async (session: PostgresSession, database: string): Promise<re
     because: `it is not moved, and has ${someNames(objects)}`,
     remedy: 'create again what you need after the cutover',
   };
-  return [...(objects.length > 0 ? [whole] : []), ...within(database, await extensionRows(session))];
+  return [...(objects.length > 0 ? [whole] : []), ...(await extensionRows(session))];
+};
+
+/** pg_hba.conf may admit the move's role only to the databases that it copies. */
+const unlessShutOut = (database: string, error: unknown): readonly Obstacle[] => {
+  if (!(error instanceof ProviderError && error.fault === 'denied')) throw error;
+  return [
+    {
+      name: `database/${database}`,
+      because: `what it has is not known: ${error.message}`,
+      remedy: 'let that role connect to it',
+    },
+  ];
 };
 
 export const leftBehind = async (
@@ -89,7 +102,8 @@ export const leftBehind = async (
   });
   for (const database of [...databases, ...unmoved]) {
     const list = unmoved.includes(database) ? inUnmoved : inMoved;
-    found.push(...(await inDatabase(move, from, database, (session) => list(session, database))));
+    const listing = inDatabase(move, from, database, (session) => list(session, database));
+    found.push(...(await listing.catch((error: unknown) => unlessShutOut(database, error))));
   }
   return found;
 };

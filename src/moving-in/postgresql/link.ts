@@ -19,7 +19,7 @@ import {
   type Pair,
   type Side,
 } from './side.ts';
-import { unmovable } from './unmovable.ts';
+import { unreplicable } from './unmovable.ts';
 
 type Named = Pick<Move, 'id' | 'signal'>;
 
@@ -190,7 +190,7 @@ export const addNewTables = async (
   place: string,
   { tables }: Subscription,
 ): Promise<readonly Obstacle[]> => {
-  const obstacles = [...(await unmovable(from, await newestOf({ database, from, to })))];
+  const obstacles = [...(await unreplicable(from, await newestOf({ database, from, to })))];
   const unfit = new Set(obstacles.map(({ name }) => name));
   const [published, present, subscribed] = [
     new Set(await publishedOn(move, from)),

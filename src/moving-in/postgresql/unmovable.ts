@@ -39,6 +39,11 @@ const uncopiableQuery = (newest: number): string => `WITH c AS MATERIALIZED (SEL
   UNION ALL SELECT 'subscription/' || subname, 'it writes to this database, and would not be moved', 'disable it before the cutover, and create it anew afterwards'
     FROM pg_subscription JOIN pg_database d ON d.oid = subdbid WHERE datname = current_database() AND subenabled AND subname !~ '^${movePrefix}'`;
 
+const named = async (session: PostgresSession, found: readonly Obstacle[]): Promise<readonly Obstacle[]> => {
+  const database = await session.value<string>('SELECT current_database()');
+  return found.map((one) => ({ ...one, name: `${database}.${one.name}` }));
+};
+
 /** The tables in which extensions keep their users' rows, such as pg_cron's jobs. One that cannot be read counts unless its file is empty. */
 export const extensionRows = async (session: PostgresSession): Promise<readonly Obstacle[]> => {
   const tables = await session.ask<{ name: string; extname: string; condition: string }>(
@@ -56,7 +61,7 @@ export const extensionRows = async (session: PostgresSession): Promise<readonly 
         remedy: 'add them again after the cutover',
       });
   }
-  return found;
+  return named(session, found);
 };
 
 const withoutEquality = async (session: PostgresSession): Promise<readonly Obstacle[]> => {
@@ -78,13 +83,16 @@ const withoutEquality = async (session: PostgresSession): Promise<readonly Obsta
   return found;
 };
 
-/** What of the session's database cannot be replicated. `newest`: the later major version of the two sides. */
-export const unmovable = async (session: PostgresSession, newest: number): Promise<readonly Obstacle[]> => {
-  const database = await session.value<string>('SELECT current_database()');
-  return [
+/** It reads only catalogs, so every pass can ask. `newest`: the later major version of the two sides. */
+export const unreplicable = async (session: PostgresSession, newest: number): Promise<readonly Obstacle[]> =>
+  named(session, [
     ...(await unpublishable(session, newest)),
     ...(await session.ask<Obstacle>(uncopiableQuery(newest))),
-    ...(await extensionRows(session)),
     ...(await withoutEquality(session)),
-  ].map((one) => ({ ...one, name: `${database}.${one.name}` }));
-};
+  ]);
+
+/** All of the session's database that cannot be replicated. */
+export const unmovable = async (session: PostgresSession, newest: number): Promise<readonly Obstacle[]> => [
+  ...(await unreplicable(session, newest)),
+  ...(await extensionRows(session)),
+];

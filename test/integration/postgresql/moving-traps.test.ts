@@ -145,6 +145,16 @@ describe('from PostgreSQL 18 to 18', { timeout: 240_000 }, () => {
     expect(await differences()).toEqual([]);
   });
 
+  it('compares no rows of an extension, and names them', async () => {
+    await source.sql(
+      "CREATE EXTENSION jobs; GRANT SELECT ON job TO mover; INSERT INTO job VALUES ('nightly')",
+    );
+    expect(await differences()).toContainEqual(
+      expect.stringContaining('shop.public.job: its rows belong to the extension jobs'),
+    );
+    await source.sql('DROP EXTENSION jobs');
+  });
+
   it('stops a cutover for what has appeared since, and only warns a standby of release 0.4.0', async () => {
     await source.sql(
       "SELECT pg_create_logical_replication_slot('late', 'pgoutput'); CREATE PUBLICATION feed",
