@@ -55,7 +55,10 @@ const restartsOf = (
 export const preview = async (ctx: CommandContext, file: SourceFile): Promise<ConfigPreview> => {
   const present = await loadConfig(ctx.paths.config, profiles);
   const { loaded, overridden, elsewhere } = await (await needStored(ctx, () => present.config)).admit(file);
-  const candidate = { ...loaded, config: { ...loaded.config, isUnapproved: true as const } };
+  const candidate: typeof loaded = {
+    ...loaded,
+    resolve: (...host) => ({ ...loaded.resolve(...host), isUnapproved: true }),
+  };
   const { agent, adapters } = await openAgent({ ...ctx, startupMs: commandStartupMs, candidate });
   const { services, cycle, ports } = await agent.assembly(ctx.signal);
   const facts = await cycle.read(ctx.signal);
