@@ -28,11 +28,14 @@ describe('hostkeel-close.service', () => {
     expect(keys(unit).filter((key) => bringing.includes(key))).toEqual([]);
   });
 
-  it('is started anew at each end of the agent, without waiting for it', () => {
-    expect(lines('hostkeel.service')).toContain(
-      'ExecStopPost=-/usr/bin/systemctl restart --no-block hostkeel-close.service',
-    );
-  });
+  it.for(['ExecStop', 'ExecStopPost'])(
+    "is started anew by the agent's %s=, which does not wait for it",
+    (key) => {
+      expect(lines('hostkeel.service')).toContain(
+        `${key}=-/usr/bin/systemctl restart --no-block hostkeel-close.service`,
+      );
+    },
+  );
 
   it("is started by a unit bound to the agent's, too, whose own settings are lost when it is masked while it runs", () => {
     expect(lines('hostkeel.service')).toContain(

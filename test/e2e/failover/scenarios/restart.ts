@@ -47,4 +47,19 @@ describe('a primary whose agent restarts', () => {
     for (const one of undo) await one();
     await losses.end('an agent that hangs in its restart', loss);
   }, 300_000);
+
+  it('is fenced if the old agent hangs just before the restart, which turns the watchdog off', async () => {
+    const loss = await losses.begin();
+    const { before } = loss;
+    const pid = await shownOf(before, 'hostkeel', 'MainPID');
+    // A stopped process would wake up, because systemd sends SIGCONT after SIGTERM.
+    const freeze = `cd "$(findmnt -fnt cgroup2 -o TARGET)$(sed -n 's/^0:://p' /proc/${pid}/cgroup)"
+      mkdir hung; echo 1 >hung/cgroup.freeze; echo ${pid} >hung/cgroup.procs`;
+    await before.run(['sh', '-ec', `${freeze}; ${restart.join(' ')}`]);
+    const readOnly = () => sql(before, 'SELECT @@read_only').catch(() => 'killed');
+    await until(`${before.name} is closed`, async () => (await readOnly()) !== '0', readOnly);
+    expect(await shownOf(before, 'hostkeel', 'MainPID')).toBe(pid);
+    await before.run(['kill', '-KILL', pid]);
+    await losses.end('an agent that hangs before its restart', loss);
+  }, 300_000);
 });

@@ -27,6 +27,12 @@ describe('supervision', () => {
     ]);
   });
 
+  it('feeds the watchdog after STOPPING, which turns it off', () => {
+    const { sent, supervision } = setUp(30_000);
+    supervision.stopping();
+    expect(sent).toEqual([['STOPPING=1', 'STATUS=stopping', 'WATCHDOG=1']]);
+  });
+
   it('ends the start for a reload that has waited long enough, counted from the first one', () => {
     const { sent, supervision, advance } = setUp(0);
     const tickAfter = (ms: number) => {
