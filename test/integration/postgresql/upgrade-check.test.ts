@@ -1,10 +1,11 @@
 /** `upgrade --check` moves a backup of PostgreSQL 15 into Debian 13's 17, which it gets from this machine's mirror, and names what breaks. */
-import { readdirSync } from 'node:fs';
+import { readdirSync, readlinkSync } from 'node:fs';
 import { expect, it, onTestFinished } from 'vitest';
 import { openRepositoryCatalog, takeBackup } from '../../../src/backup/pgbackrest/take.ts';
 import { styled } from '../../../src/lib/style.ts';
 import { checkMajorUpgrade } from '../../../src/upgrade/check/postgresql/run.ts';
 import { checkText } from '../../../src/upgrade/check/report.ts';
+import { hostileSchema } from '../../support/postgresql/hostile-schema.ts';
 import { oldShop } from '../../support/postgresql/old-shop.ts';
 import { startPlainServer } from '../../support/postgresql/plain.ts';
 
@@ -49,4 +50,46 @@ it('names what 17 refuses and what would not arrive, and nothing else', { timeou
   ]);
   expect(text).toMatch(/11 tables checked.*15\.\d+ → 17\.\d+: 9 errors/s);
   expect(readdirSync(top).filter((name) => name.startsWith('hostkeel-'))).toEqual([]);
+});
+
+/** As a superuser it tries what the server's account can do on the host, and reports the results as its error. */
+const breakOut = (top: string): string => {
+  const attempts = {
+    'write a file': `touch ${top}/home/reached`,
+    'read the live data': `cat ${top}/home/data/PG_VERSION`,
+    'see the live server': 'grep -qa "archive_[c]ommand=" /proc/[0-9]*/cmdline',
+    'use the network': `[ "$(readlink /proc/self/ns/net)" = "${readlinkSync('/proc/self/ns/net')}" ]`,
+    'replace its socket': `touch ${top}/upgraded-db/socket`,
+    'run a program': 'true',
+  };
+  const tries = Object.entries(attempts).map(
+    ([name, command]) =>
+      `BEGIN COPY (SELECT) TO PROGRAM 'cat; ${command}'; could := could || '${name}'::text;
+      EXCEPTION WHEN others THEN END;`,
+  );
+  return `CREATE FUNCTION break_out() RETURNS bool LANGUAGE plpgsql AS $$ DECLARE could text[]; BEGIN
+      ${tries.join('\n')}
+      IF could IS NOT NULL THEN RAISE 'could %', array_to_string(could, ', '); END IF;
+      RETURN true; END $$;
+    CREATE TABLE burrow (id int PRIMARY KEY CHECK (public.break_out())); INSERT INTO burrow VALUES (1);`;
+};
+
+it("keeps an owner's code from the host, and names it first", { timeout: 1_200_000 }, async () => {
+  const { open, sql, stop, top } = await startPlainServer(15, true);
+  onTestFinished(stop);
+  await sql('CREATE ROLE shop; CREATE DATABASE shop OWNER shop');
+  await sql(`SET SESSION AUTHORIZATION shop; ${hostileSchema} ${breakOut(top)}`, 'shop');
+  await takeBackup(open, await openRepositoryCatalog(open), 'full', undefined);
+  const said: string[] = [];
+  const report = await checkMajorUpgrade(open, {
+    to: undefined,
+    scratch: undefined,
+    doing: (line) => said.push(line),
+  });
+  expect(said).toContainEqual(
+    expect.stringMatching(/will run these functions of shop .*break_out\(\), .*spy\(text\)/),
+  );
+  expect(report.findings).toMatchObject([
+    { subject: 'shop.public.burrow', because: expect.stringMatching(/could run a program\b(?!,)/) },
+  ]);
 });

@@ -21,6 +21,7 @@ import { listDatabases } from '../../../moving-in/postgresql/preflight.ts';
 import { placeForPrograms } from '../programs-place.ts';
 import { type CheckRequest, type Lap, programBytes, stopwatch } from '../rehearsal.ts';
 import type { CheckReport } from '../report.ts';
+import { confined, fixSocket } from './confinement.ts';
 import { copySchema, copyTables, inspect, type Servers } from './move.ts';
 import { debian, type Programs, programsOf } from './programs.ts';
 import { changedDefaults, judgeSettings, type LiveSettings, readSettings } from './settings.ts';
@@ -62,7 +63,9 @@ const rehearse = async (open: OpenRepository, rehearsal: Rehearsal) => {
   for (const name of await databasesAt(old)) {
     const functions = await withDatabase(open, old, name, ownersFunctions);
     if (functions.length > 0)
-      doing(`the new server will run these functions of ${name} as its superuser: ${functions.join(', ')}`);
+      doing(
+        `the new server, which is confined, will run these functions of ${name} as its superuser: ${functions.join(', ')}`,
+      );
   }
   doing(`copying the schema into ${facts.to}`);
   const findings = [...(await copySchema(open, programs, rehearsal))];
@@ -124,21 +127,25 @@ export const checkMajorUpgrade = (
       await outputOf(open, [join(bin, 'initdb'), '--no-sync', '--auth=reject', '-D', directory], { prefix });
       const { findings, libraries } = await judgeSettings(open, programs, directory, live);
       lap();
+      const root = join(top, 'root');
+      await mkdir(root);
+      const runtime = runtimeOf(open, 'upgraded');
       const server = {
-        ...{
-          ...open,
-          directory,
-          prefix,
-          program: join(bin, 'postgres'),
-          version: `${majors.to}`,
-          isThrowaway: true,
-        },
-        runtime: runtimeOf(open, 'upgraded'),
+        ...open,
+        directory,
+        runtime,
+        prefix: [...prefix, ...confined({ root, user: repository.server.user, directory, runtime })],
+        program: join(bin, 'postgres'),
+        version: `${majors.to}`,
+        isThrowaway: true,
         settings: { ...hasty, shared_preload_libraries: libraries },
       };
       const { reached: _, ...moved } = await restoreWith({ ...restore, isThrowaway: true }, (old) => {
         lap('restore');
-        return withScratchServer(server, (next) => rehearse(open, { old, next, programs, live, lap, doing }));
+        return withScratchServer(server, async (next) => {
+          await fixSocket(runtime, signal);
+          return rehearse(open, { old, next, programs, live, lap, doing });
+        });
       });
       return {
         schema: 'hostkeel/upgrade-check/1',
