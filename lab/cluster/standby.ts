@@ -15,14 +15,18 @@ export const sourceLogin = { username: 'mover', password: 'S3cret-source-\'"\\-7
 /** As in docs/mysql/source.md: RDS's master user can grant all of it. */
 export const sourceAccount = (server: ServerName): string =>
   `CREATE USER mover IDENTIFIED BY 'S3cret-source-''"\\\\-77';
-  GRANT SELECT, SHOW VIEW, TRIGGER, EVENT, LOCK TABLES, REPLICATION SLAVE, REPLICATION CLIENT
+  GRANT SELECT, SHOW VIEW, TRIGGER, EVENT, LOCK TABLES, PROCESS, REPLICATION SLAVE, REPLICATION CLIENT
   ${server === 'mariadb' ? ', REPLICA MONITOR' : ''} ON *.* TO mover`;
 
 const said = (hosts: readonly Host[]) => async (): Promise<string> =>
   (await Promise.all(hosts.map(async (host) => `${host.name}: ${await sentenceOf(host)}`))).join('\n');
 
-/** A server without an agent, plugins or a distinct server_id, whose binary logs are small. */
-export const startPlainServer = async (host: Host, server: ServerName): Promise<void> => {
+/** A server without an agent, plugins or a distinct server_id, whose binary logs are small. `settings` override ours. */
+export const startPlainServer = async (
+  host: Host,
+  server: ServerName,
+  settings: readonly string[] = [],
+): Promise<void> => {
   const common = ['--no-defaults', '--user=mysql', '--datadir=/srv/plain', '--innodb-buffer-pool-size=32M'];
   const logs = ['--server-id=1', '--log-bin=binlog', '--binlog-format=ROW', '--max-binlog-size=64K'];
   const gtids = [
@@ -46,6 +50,7 @@ export const startPlainServer = async (host: Host, server: ServerName): Promise<
     ...logs,
     '--skip-name-resolve',
     '--socket=/run/mysqld/mysqld.sock',
+    ...settings,
   ]);
   await until(
     'the plain server answers',

@@ -20,6 +20,7 @@ const strictFrom: { readonly [kind: string]: number } = {
   variable: 4,
   view: 7,
   sequence: 7,
+  'left-behind': 7,
   counter: Number.POSITIVE_INFINITY,
 };
 

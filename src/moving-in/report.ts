@@ -20,7 +20,8 @@ export interface Difference {
     | 'variable'
     | 'view'
     | 'sequence'
-    | 'counter';
+    | 'counter'
+    | 'left-behind';
   readonly because: string;
   /** The value in `settings` that carries a variable over. */
   readonly setting?: string;

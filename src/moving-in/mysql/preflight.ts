@@ -21,11 +21,14 @@ export interface Receiver {
 /** Without one of these, a dump silently leaves objects out. */
 const privileges = ['SELECT', 'SHOW VIEW', 'TRIGGER', 'EVENT', 'LOCK TABLES', 'REPLICATION SLAVE'];
 
-const missingPrivileges = async ({ ask }: Session): Promise<readonly string[]> => {
+export const missingPrivileges = async (
+  { ask }: Session,
+  needed: readonly string[],
+): Promise<readonly string[]> => {
   const held = (await ask('SHOW GRANTS')).flatMap(
     (row) => /^GRANT ([A-Z_, ]+) ON \*\.\* /.exec(String(Object.values(row)[0]))?.[1]?.split(', ') ?? [],
   );
-  return held.includes('ALL PRIVILEGES') ? [] : privileges.filter((one) => !held.includes(one));
+  return held.includes('ALL PRIVILEGES') ? [] : needed.filter((one) => !held.includes(one));
 };
 
 /** A server takes the account with the most specific host, even an anonymous one. The agent's have `%`. */
@@ -56,7 +59,7 @@ const problemsOf = async (
     return [
       `it runs ${server.version}, whose GTIDs ${own.dialect} cannot follow: set dialect: ${server.dialect}`,
     ];
-  const missing = await missingPrivileges(source);
+  const missing = await missingPrivileges(source, privileges);
   if (missing.length > 0) return [`grant its account ${missing.join(', ')} ON *.*`];
   const variables = await variablesOn(source);
   const value = (name: string): string => variables.get(name) ?? '';

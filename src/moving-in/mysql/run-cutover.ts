@@ -7,10 +7,11 @@ import type { ServerState } from '../../services/mysql/observed.ts';
 import { sortDifferences } from '../accept.ts';
 import { comparisonObjections, forgetComparison, saveComparison, savedComparison } from '../comparison.ts';
 import { type CutoverOptions, requirePrimary } from '../options.ts';
-import type { Comparison, CutoverReport } from '../report.ts';
+import type { Comparison, CutoverReport, Difference } from '../report.ts';
 import { privilegedWriters, readAccounts } from './accounts.ts';
 import { compare, compareVariables, type Pair } from './compare.ts';
 import { cutOver, demote, eventNotes, untilArrived, untilSuccessorReady } from './cutover.ts';
+import { leftBehind } from './left-behind.ts';
 import { goneObjections, stallObjections } from './objections.ts';
 import { openSides, reachSource, type Sides } from './open.ts';
 import { variablesOn } from './variables.ts';
@@ -40,21 +41,36 @@ const judged = (
   ...sortDifferences(found.differences, [...accepts, ...(source.accept ?? [])], origin?.defaults),
 });
 
+/** A hostkeel cluster follows its successor, so its consumers go on. */
+const stockOf = async (pair: Pair, { standby }: ServerState): Promise<readonly Difference[]> =>
+  standby?.ownAccounts ? leftBehind(pair) : [];
+
 const check: Job = async (options, sides, own) => {
   if (own.standby === undefined)
     throw new OperatorError('refused', 'this cluster is writable', 'run it on the primary of the standby');
   const { endpoint } = await reachSource(sides, own.standby.link?.host);
-  const found = await compare(pairOf(sides, endpoint), options.doing);
+  const pair = pairOf(sides, endpoint);
+  const compared = await compare(pair, options.doing);
+  const found = { ...compared, differences: [...compared.differences, ...(await stockOf(pair, own))] };
   await saveComparison(options, found);
   return { result: 'done', comparison: judged(found, options, sides, own) };
 };
 
-/** Variables are compared anew, so a setting that was added needs no second reading of all tables. */
-const lastComparison = async (options: CutoverOptions, sides: Sides, source: Pair['source'] | undefined) => {
+/** What is quick to read is read anew: a setting that was added needs no second reading of all tables, and a new consumer is seen. */
+const lastComparison = async (
+  options: CutoverOptions,
+  sides: Sides,
+  own: ServerState,
+  source: Pair['source'] | undefined,
+) => {
   const saved = await savedComparison(options);
   if (saved === undefined || source === undefined || options.skipsCheck) return saved;
-  const others = saved.differences.filter(({ kind }) => kind !== 'variable');
-  return { ...saved, differences: [...(await compareVariables(pairOf(sides, source))), ...others] };
+  const pair = pairOf(sides, source);
+  const others = saved.differences.filter(({ kind }) => kind !== 'variable' && kind !== 'left-behind');
+  return {
+    ...saved,
+    differences: [...(await compareVariables(pair)), ...others, ...(await stockOf(pair, own))],
+  };
 };
 
 /** What a cutover needs to know of a source that is no hostkeel cluster. */
@@ -71,7 +87,7 @@ const fromLiveSource: Job = async (options, sides, own) => {
   if (standby === undefined) return { result: 'unchanged' };
   // A source that does not answer is among the reasons below.
   const source = (await reachSource(sides, standby.link?.host).catch(() => undefined))?.endpoint;
-  const found = await lastComparison(options, sides, source);
+  const found = await lastComparison(options, sides, own, source);
   const plain = standby.ownAccounts && source !== undefined ? await askPlainSource(sides, source) : undefined;
   const { writers = [], version = '', isAurora = false } = plain ?? {};
   const comparison = found && judged(found, options, sides, own);

@@ -2,6 +2,7 @@
 import { execSync } from 'node:child_process';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { DialectName } from '../../../src/backup/mysql/full/manifest.ts';
+import { leftBehind } from '../../../src/moving-in/mysql/left-behind.ts';
 import type { Ask } from '../../support/data/backed-server.ts';
 import { startMoving } from '../../support/data/moving.ts';
 import { playMovingIn } from '../../support/histories/moving-in.ts';
@@ -127,6 +128,34 @@ describe.each(['mariadb', 'mysql'] as const)('%s', { timeout: 600_000 }, (dialec
     expect(refusal).toContain('its account `monitor`@`10.%` would lock out the agent');
     expect(refusal).toContain('its account ``@`10.%` would lock out the agent: drop it');
     expect(refusal).not.toContain('replication');
+  });
+
+  it("names the source's other consumers and its foreign servers, and the GRANT that shows them", async () => {
+    const { source, port, fill, carryOver, onFilled } = await moving(dialect);
+    await source(
+      'CREATE DATABASE shop',
+      "CREATE USER stream IDENTIFIED BY 'stream'",
+      'GRANT REPLICATION SLAVE ON *.* TO stream',
+      "CREATE SERVER archive FOREIGN DATA WRAPPER mysql OPTIONS (HOST '127.0.0.1')",
+      'REVOKE PROCESS ON *.* FROM mover',
+    );
+    carryOver(await fill());
+    expect(await fill()).toBe('');
+    const follow = {
+      mariadb: `CHANGE MASTER TO MASTER_HOST = '127.0.0.1', MASTER_PORT = ${port}, MASTER_USER = 'stream', MASTER_PASSWORD = 'stream',
+        MASTER_USE_GTID = no`,
+      mysql: `CHANGE REPLICATION SOURCE TO SOURCE_HOST = '127.0.0.1', SOURCE_PORT = ${port}, SOURCE_USER = 'stream',
+        SOURCE_PASSWORD = 'stream', GET_SOURCE_PUBLIC_KEY = 1`,
+    };
+    await onFilled(async (ask, _compared, pair) => {
+      await ask('SET GLOBAL server_id = 77', follow[dialect], 'START REPLICA IO_THREAD');
+      const [unseen] = await leftBehind(pair);
+      expect(unseen?.name).toBe('consumers');
+      await source(unseen?.because.split('run there ')[1] ?? '');
+      await expect
+        .poll(async () => (await leftBehind(pair)).map(({ name }) => name), { timeout: 30_000 })
+        .toEqual(['consumer/stream', 'server/archive']);
+    });
   });
 
   it('moves random tables so that a client sees no difference', async () => {

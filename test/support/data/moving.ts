@@ -7,7 +7,7 @@ import type { DialectName } from '../../../src/backup/mysql/full/manifest.ts';
 import { settingsFile } from '../../../src/backup/mysql/servers/server-settings.ts';
 import { copyDirectory } from '../../../src/model/copy.ts';
 import { Secret } from '../../../src/model/secret.ts';
-import { compare } from '../../../src/moving-in/mysql/compare.ts';
+import { compare, type Pair } from '../../../src/moving-in/mysql/compare.ts';
 import { runsEvents } from '../../../src/services/mysql/contents/scheduler.ts';
 import { dialects } from '../../../src/services/mysql/dialect/index.ts';
 import { freePort } from '../builders/host.ts';
@@ -59,7 +59,7 @@ services: { mysql: { profile: mysql, options: ${JSON.stringify(options)} } }
 
   /** Starts a server on the data, with the settings. `differences` is what `agent cutover --check` finds. */
   const onFilled = <T>(
-    use: (ask: Ask, differences: () => ReturnType<typeof compare>) => Promise<T>,
+    use: (ask: Ask, differences: () => ReturnType<typeof compare>, pair: Pair) => Promise<T>,
   ): Promise<T> => {
     const data = join(copyDirectory, 'data');
     const gtids = {
@@ -80,10 +80,11 @@ services: { mysql: { profile: mysql, options: ${JSON.stringify(options)} } }
       runsEvents: runsEvents(dialect, settings['event_scheduler']?.toString()),
       signal: new AbortController().signal,
     };
-    return backed.onRestored(data, (ask) => use(ask, () => compare(pair, () => undefined)), true);
+    return backed.onRestored(data, (ask) => use(ask, () => compare(pair, () => undefined), pair), true);
   };
   return {
     source: askLive,
+    port,
     socket: backed.server.socket,
     settings,
     fill,

@@ -51,6 +51,15 @@ it('lets a variable hold up only a new standby, and a table any', () => {
   expect(sortDifferences([variable], ['sql_mode'], 4)).toEqual({ differences: [], accepted: [variable] });
 });
 
+it.for(['view', 'sequence', 'left-behind'])(
+  'only warns a standby of 0.4.0 of a difference of kind %s',
+  (kind) => {
+    const found = [{ name: 'a', kind }];
+    expect(sortDifferences(found, [], 6)).toEqual({ differences: [], warnings: found });
+    expect(sortDifferences(found, [], 7)).toEqual({ differences: found });
+  },
+);
+
 it.each([
   ['8.0.39', false, ["rds_set_external_master_with_auto_position('h', 3306, 'u', 'PASSWORD', 1, 0)"]],
   ['8.4.3', false, ["rds_set_external_source_with_auto_position('h', 3306, 'u', 'PASSWORD', 1, 0)"]],
