@@ -2,6 +2,7 @@
 import type { BaseFacts, ProfileInput } from '../../../engine/profile/profile.ts';
 import { lastKnown, type Reading } from '../../../model/reading.ts';
 import type { CheckVerdict } from '../../common/check-verdict.ts';
+import { allowedInVain } from '../../common/declared/allow-ends.ts';
 import { notSeen, verdictOn } from '../../common/declared/verdict.ts';
 import { quoteGrantee } from '../contents/names.ts';
 import type { ServerState } from '../observed.ts';
@@ -47,6 +48,11 @@ export const declaredVerdict = (
     changes,
     keyless,
     waiting,
-    warning: warningOf(catalog, users),
+    warning:
+      warningOf(catalog, users) ??
+      allowedInVain(
+        input,
+        base.peers.map(({ address }) => address),
+      ),
   });
 };

@@ -1,6 +1,7 @@
 /** Says where a user's declared limits end, because the server sees only the connection of a router or a pooler. Pure. */
 import { literal } from '../../../lib/postgresql-quote.ts';
 import type { CheckVerdict } from '../../common/check-verdict.ts';
+import { allowedInVain } from '../../common/declared/allow-ends.ts';
 import { sqlCommand } from '../../common/forecast/text.ts';
 import type { Input } from '../options.ts';
 import type { Catalog } from './catalog.ts';
@@ -21,39 +22,6 @@ const lockedInVain = ({ service, options }: Input, { roles }: Pick<Catalog, 'rol
       ]),
     }
   );
-};
-
-/** A router of this file that leads to its own cluster, and listens for other hosts. */
-const hasOpenRouter = ({ config }: Input): boolean =>
-  Object.values(config.services).some(
-    ({ profile, options }) =>
-      profile === 'router' &&
-      (options['group'] ?? options['members']) === undefined &&
-      !String(options['bind']).startsWith('127.'),
-  );
-
-const numberOf = (address: string): number =>
-  address.split('.').reduce((sum, part) => sum * 256 + Number(part), 0);
-
-/** For IPv4. */
-const covers = (network: string, address: string): boolean => {
-  const [first = '', bits] = network.split('/');
-  const size = 2 ** (32 - Number(bits));
-  return Math.floor(numberOf(first) / size) === Math.floor(numberOf(address) / size);
-};
-
-const allowedInVain = (input: Input, members: readonly string[]): Warning => {
-  const user = usersOf(input.options).find(({ allow = [] }) =>
-    allow.some((network) => members.some((one) => covers(network, one))),
-  );
-  return user && hasOpenRouter(input)
-    ? {
-        kind: 'security',
-        because: `the option allow of ${user.name} ends at the members' routers: it covers their addresses, so it admits any client that reaches their ports`,
-        remedy:
-          "limit the routers' ports in the security group; or leave the members' addresses out of allow, and give those clients routers of their own",
-      }
-    : undefined;
 };
 
 /** `members`: their addresses. */

@@ -5,6 +5,7 @@ import type { ConfigProblems } from '../../../../src/config/problem.ts';
 import { binder } from '../../../../src/engine/profile/bind.ts';
 import { reveal } from '../../../../src/host/reveal.ts';
 import { parseBundle } from '../../../../src/providers/secrets/parse.ts';
+import { allowedInVain } from '../../../../src/services/common/declared/allow-ends.ts';
 import { profiles } from '../../../../src/services/index.ts';
 import { usersOf } from '../../../../src/services/mysql/declared/options.ts';
 import { mysqlProfile } from '../../../../src/services/mysql/index.ts';
@@ -52,6 +53,13 @@ it('writes every network with its first address and its mask', () => {
     const mask = Buffer.from((2 ** 32 - 2 ** (32 - bits)).toString(16), 'hex').join('.');
     expect(user?.hosts).toEqual([`${mask}/${mask}`]);
   }
+});
+
+it('warns that an allow which covers the members ends at their routers', async () => {
+  const { config } = await load('users: { bi: { allow: [10.0.0.0/16] } }', 'router: { profile: router }');
+  const input = { config, options: { users: { bi: { allow: ['10.0.0.0/16'] } } } };
+  expect(allowedInVain(input, ['10.0.0.12'])?.because).toContain('allow of bi ends');
+  expect(allowedInVain(input, ['10.1.0.12'])).toBeUndefined();
 });
 
 const declared =
