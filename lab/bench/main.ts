@@ -18,6 +18,7 @@ import { hook } from './parts/hook.ts';
 import { journaling } from './parts/journal.ts';
 import { listener } from './parts/listener.ts';
 import { memory } from './parts/memory.ts';
+import { moves } from './parts/move.ts';
 import { baking, packaged } from './parts/packaged.ts';
 import { patroni } from './parts/patroni.ts';
 import { planning } from './parts/plan.ts';
@@ -68,15 +69,17 @@ const parts: readonly Part[] = [
   router,
   pools,
   pooler,
+  ...moves,
   failover,
 ];
 
-const usage = `usage: npm run bench -- [${parts.map((p) => p.name).join(' | ')} | size | saturation]… [--rounds N] [--idle SECONDS] [--rest SECONDS] [--failovers N] [--gb N,N…] [--switchovers N] [--minutes N] [--cluster NAME]…`;
+const usage = `usage: npm run bench -- [${parts.map((p) => p.name).join(' | ')} | size | saturation | move]… [--rounds N] [--idle SECONDS] [--rest SECONDS] [--failovers N] [--gb N,N…] [--switchovers N] [--minutes N] [--cluster NAME]…`;
 
 const chosen = (names: readonly string[]): readonly Part[] => {
   const isNamed = (part: Part, name: string): boolean =>
     part.name === name ||
     (name === 'size' && sizes.includes(part)) ||
+    (name === 'move' && moves.includes(part)) ||
     (name === 'saturation' && saturation.includes(part));
   const stranger = names.find((n) => !parts.some((p) => isNamed(p, n)));
   if (stranger !== undefined) throw new Error(`there is no part "${stranger}"; ${usage}`);

@@ -28,7 +28,12 @@ services:
 `;
 
 /** For a cluster that has formed. Resolves when the user `shop` reaches the primary. */
-export const addPooler = async ({ bed, aws, hosts }: Cluster, image?: Image, number = 1): Promise<Host> => {
+export const addPooler = async (
+  { bed, aws, hosts }: Cluster,
+  image?: Image,
+  number = 1,
+  yaml = poolerYaml,
+): Promise<Host> => {
   const address = `10.77.0.${50 + number}`;
   const { id } = await aws.world.runInstance({ address });
   const host = await bed.addHost({
@@ -37,7 +42,7 @@ export const addPooler = async ({ bed, aws, hosts }: Cluster, image?: Image, num
     instanceId: id,
     ...(image && { image }),
   });
-  await prepareHost(host, aws, poolerYaml);
+  await prepareHost(host, aws, yaml);
   await givePassword(host, postgresqlSecrets.db);
   await host.writeFile(
     '/etc/hostkeel/orders.pem',

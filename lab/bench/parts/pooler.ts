@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type Host, step, withAgent, withPackages } from '../../bed/index.ts';
 import { type Cluster, layCluster } from '../../cluster/cluster.ts';
 import { postgresqlPackages } from '../../cluster/images.ts';
-import { addPooler, asShop, startPgbench, throughPooler } from '../../cluster/pooler.ts';
+import { addPooler, asShop, poolerYaml, startPgbench, throughPooler } from '../../cluster/pooler.ts';
 import { primaryHostOf } from '../../cluster/standing.ts';
 import { median } from '../measure.ts';
 import type { Options, Part, Result } from '../part.ts';
@@ -17,6 +17,8 @@ import { tableOf } from '../table.ts';
 interface Contender {
   readonly manager: Manager;
   readonly addClient: (cluster: Cluster) => Promise<Host>;
+  /** A second client's host, if the first one's pooler resets its connections. */
+  readonly addWithoutReset?: (cluster: Cluster) => Promise<Host>;
   readonly through: string;
   readonly switchover: (primary: Host, to: Host, client: Host) => Promise<unknown>;
 }
@@ -24,6 +26,8 @@ interface Contender {
 const own: Contender = {
   manager: agents,
   addClient: addPooler,
+  addWithoutReset: (cluster) =>
+    addPooler(cluster, undefined, 2, poolerYaml.replace('reset: true', 'reset: false')),
   through: throughPooler,
   switchover: agents.switchover,
 };
@@ -35,7 +39,8 @@ const byHand: Contender = {
 };
 
 const [burstReads, bursts] = [4_000, 3];
-const reads = [1, 8].flatMap((clients) => (['direct', 'pooled'] as const).map((way) => ({ clients, way })));
+const ways = ['direct', 'pooled without reset', 'pooled with reset'] as const;
+const reads = [1, 8].flatMap((clients) => ways.map((way) => ({ clients, way })));
 
 const readRate = async (client: Host, to: string, clients: number): Promise<number> => {
   const how = [
@@ -62,16 +67,21 @@ const measureOne = async (cluster: Cluster, contender: Contender, switchovers: n
   await bootUnder(cluster, contender.manager, [agents, patroniShortest]);
   const client = await contender.addClient(cluster);
   await client.run(['pgbench', '--initialize', contender.through], asShop);
-  const to = {
-    pooled: contender.through,
-    direct: `host=${(await primaryHostOf(cluster.hosts)).address} user=shop`,
+  const other = await contender.addWithoutReset?.(cluster);
+  const pooled = (host: Host, clients: number) => readRate(host, contender.through, clients);
+  const direct = `host=${(await primaryHostOf(cluster.hosts)).address} user=shop`;
+  const rateOf = {
+    direct: (clients: number) => readRate(client, direct, clients),
+    'pooled without reset': (clients: number) => pooled(other ?? client, clients),
+    'pooled with reset': async (clients: number) => other && pooled(client, clients),
   };
-  // The pool's connections are opened first.
-  await readRate(client, to.pooled, 8);
-  const rates = reads.map((): number[] => []);
+  // The pools' connections are opened first.
+  for (const way of ways) await rateOf[way](8);
+  const rates = reads.map((): (number | undefined)[] => []);
   for (let burst = 0; burst < bursts; burst++)
-    for (const [i, { clients, way }] of reads.entries())
-      rates[i]?.push(await readRate(client, to[way], clients));
+    for (const [i, { clients, way }] of reads.entries()) rates[i]?.push(await rateOf[way](clients));
+  await other?.run(['systemctl', 'stop', 'hostkeel']);
+  await other?.pullPlug();
   const rounds = [];
   while (rounds.length < switchovers)
     rounds.push(
@@ -87,9 +97,9 @@ const measureOne = async (cluster: Cluster, contender: Contender, switchovers: n
   };
 };
 
-const spread = (values: readonly number[], digits: number): string => {
+const spread = (values: readonly (number | undefined)[], digits: number): string => {
   const [least, middle, most] = spreadCells(values, digits);
-  return `${middle} (${least} to ${most})`;
+  return middle === '–' ? middle : `${middle} (${least} to ${most})`;
 };
 
 const measure = async ({ switchovers }: Options): Promise<readonly Result[]> => {
@@ -137,6 +147,7 @@ export const pooler: Part = {
 
 - **The pause** is the longest time between two commits of four clients, at 20 transactions a second.
 - **Patroni** has its shortest timers. A script sends PAUSE, asks its API for the switchover, and sends RELOAD and RESUME as soon as the successor is promoted.
-- **Reads** are ${bursts} runs of \`pgbench --select-only\` with ${burstReads} reads each. With hostkeel they pass HAProxy too, and every connection has TLS; with Patroni none has.`,
+- **Reads** are ${bursts} runs of \`pgbench --select-only\` with ${burstReads} reads each. With hostkeel they pass HAProxy too, and every connection has TLS; with Patroni none has.
+- **Reset** is \`pooler.reset\`, which the pause is measured with. Single reads are its worst case, because it costs the same for every transaction.`,
   here: measure,
 };

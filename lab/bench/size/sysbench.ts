@@ -1,5 +1,6 @@
 /** sysbench at a fixed rate, beside the hosts. It cannot fail over, so it is started anew wherever the writes go. */
 import type { ChildProcess } from 'node:child_process';
+import { text } from 'node:stream/consumers';
 import type { Bed, Host } from '../../bed/index.ts';
 import { until } from '../../cluster/look.ts';
 import { type Driver, driverOf } from '../../database/index.ts';
@@ -22,23 +23,38 @@ const logins: Readonly<Record<Driver['name'], { readonly driver: string; readonl
   postgresql: { driver: 'pgsql', database: 'postgres' },
 };
 
-const argvFor = (host: Host, rows: number): readonly string[] => {
+const argvFor = (host: Host, rows: number, pace: readonly string[]): readonly string[] => {
   const { driver, database } = logins[driverOf(host).name];
   const login = Object.entries({ host: host.address, db: database, ...account });
   return [
     ...['sysbench', 'oltp_write_only', `--db-driver=${driver}`],
     ...login.map(([name, value]) => `--${driver}-${name}=${value}`),
-    ...[`--table-size=${rows}`, '--rand-type=uniform', `--rate=${rate}`, `--threads=${threads}`],
-    ...['--time=0', '--report-interval=1', 'run'],
+    ...[`--table-size=${rows}`, '--rand-type=uniform', `--threads=${threads}`, ...pace, 'run'],
   ];
 };
+
+/** Writes as fast as the server can. Returns the number of transactions. */
+export const burstOf = async (bed: Bed, host: Host, rows: number, seconds: number): Promise<number> => {
+  const { stdout } = bed.spawnInNamespace(argvFor(host, rows, [`--time=${seconds}`]));
+  const printed = stdout === null ? '' : await text(stdout);
+  const [, transactions] = /transactions: +(\d+)/.exec(printed) ?? [];
+  if (transactions === undefined) throw new Error(`sysbench has failed: ${printed}`);
+  return Number(transactions);
+};
+
+const steadily = [`--rate=${rate}`, '--time=0', '--report-interval=1'];
 
 /** `writer`: the host that has acknowledged a commit last. */
 export const startSysbench = (bed: Bed, rows: number, writer: () => Host): Sysbench => {
   const seconds: number[] = [];
   let run: { readonly on: Host; readonly child: ChildProcess; commits: boolean; said: string } | undefined;
   const start = (on: Host): NonNullable<typeof run> => {
-    const started = { on, child: bed.spawnInNamespace(argvFor(on, rows)), commits: false, said: '' };
+    const started = {
+      on,
+      child: bed.spawnInNamespace(argvFor(on, rows, steadily)),
+      commits: false,
+      said: '',
+    };
     const read = (part: Buffer): void => {
       started.said = `${started.said}${part}`.slice(-1_000);
       for (const [, tps] of String(part).matchAll(/ tps: ([\d.]+)/g)) {
