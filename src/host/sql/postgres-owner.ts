@@ -41,7 +41,7 @@ const readViews = async <Row>(
   { ask, isInTransaction }: PostgresSession,
   views: Views,
   query: string,
-  mostOwners: number,
+  { mostOwners, subject }: { readonly mostOwners: number; readonly subject: string },
 ): Promise<readonly Row[]> => {
   const schema = privateSchema();
   const [begin, end] = isInTransaction()
@@ -59,7 +59,7 @@ const readViews = async <Row>(
     if (owners[0] === undefined || owners.length > mostOwners)
       throw new ProviderError(
         'invalid',
-        'a relation was replaced or given away while it was being read',
+        `${subject} was replaced or given away while it was being read, or its parts have several owners`,
         'run this again',
       );
     const whole = literal(`WITH ${names.join()} SELECT to_json(found) FROM (${query}) AS found`);
@@ -80,7 +80,10 @@ export const readAsOwner = <Row>(
   query: string,
 ): Promise<readonly Row[]> => {
   const rows = relations.map((name) => `SELECT tableoid, * FROM ONLY ${name}`);
-  return readViews(session, { owned: { ownersSql: rows.join(' UNION ALL ') } }, query, 1);
+  return readViews(session, { owned: { ownersSql: rows.join(' UNION ALL ') } }, query, {
+    mostOwners: 1,
+    subject: relations.join(', '),
+  });
 };
 
 /**
@@ -91,7 +94,8 @@ export const joinAsOwner = <Row>(
   session: PostgresSession,
   views: Views,
   query: string,
-): Promise<readonly Row[]> => readViews(session, views, query, Number.POSITIVE_INFINITY);
+): Promise<readonly Row[]> =>
+  readViews(session, views, query, { mostOwners: Number.POSITIVE_INFINITY, subject: 'a relation' });
 
 /**
  * For a superuser's session. The statements run while a materialized view of `role` is refreshed. The server then refuses every

@@ -2,7 +2,7 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import pg from 'pg';
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { must } from '../../../lab/bed/run.ts';
 import { systemClock } from '../../../src/host/clock/system.ts';
 import { mysql2Sql } from '../../../src/host/sql/mysql2.ts';
@@ -13,7 +13,9 @@ import { sequencesVerdict } from '../../../src/services/common/forecast/verdicts
 import { readOutlook } from '../../../src/services/postgresql/forecast/observe.ts';
 import { readSequences } from '../../../src/services/postgresql/forecast/sequences.ts';
 import { outlookVerdicts } from '../../../src/services/postgresql/forecast/verdicts.ts';
+import { briefQuestions } from '../../../src/services/postgresql/premises/observe.ts';
 import { eventually, typeRemedy, unhurried, verdictNamed } from '../../support/forecasts.ts';
+import { hostileSchema, spyLog } from '../../support/postgresql/hostile-schema.ts';
 import { startPostgresql } from '../../support/postgresql/server.ts';
 
 const sql = withPostgres(mysql2Sql(systemClock()));
@@ -202,6 +204,31 @@ describe('what keeps VACUUM from freezing', () => {
       await asNobody('pg_ctl', 'stop', '-D', data, '--mode=immediate');
     }
   });
+});
+
+it("runs none of an owner's code, and neither do the premises' questions", async () => {
+  await server.sql('CREATE ROLE shop LOGIN; CREATE DATABASE lair OWNER shop');
+  onTestFinished(async () => void (await server.sql('DROP DATABASE lair WITH (FORCE)')));
+  const spied = spyLog(join(server.top, 'log'));
+  await server.sql(
+    `${hostileSchema} ALTER DATABASE lair SET search_path = public, pg_catalog`,
+    server.urlOf('lair', 'shop'),
+  );
+  expect(spied()).toContain('shop in check');
+  await check('wraparound');
+  const counters = await readSequences(
+    sql,
+    { service: 'db', socket },
+    { turn: 0, size: 1_000, watched: [] },
+    unhurried(),
+  );
+  expect(JSON.stringify(counters)).toContain('lair_id_seq');
+  await sql.query(
+    { socket, database: 'lair' },
+    briefQuestions.map((question) => [question]),
+    unhurried(),
+  );
+  expect(spied()).toEqual([]);
 });
 
 describe('sequences', () => {

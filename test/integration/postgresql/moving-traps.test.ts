@@ -1,12 +1,13 @@
 /** A move between two real servers names all that it would leave behind or break, and runs an owner's code only as that owner. */
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Secret } from '../../../src/model/secret.ts';
 import { carrySequences } from '../../../src/moving-in/postgresql/carry.ts';
 import { begin } from '../../../src/moving-in/postgresql/follow.ts';
 import { check, giveUpSource } from '../../../src/moving-in/postgresql/jobs.ts';
-import { type Move, withPair } from '../../../src/moving-in/postgresql/side.ts';
+import { workerObjections } from '../../../src/moving-in/postgresql/preflight.ts';
+import { type Move, onServer, withPair } from '../../../src/moving-in/postgresql/side.ts';
 import { hostileSchema, notByOwner, spyLog } from '../../support/postgresql/hostile-schema.ts';
 import {
   jobsOf,
@@ -171,8 +172,33 @@ describe('from PostgreSQL 18 to 18', { timeout: 240_000 }, () => {
     await source.sql("SELECT pg_drop_replication_slot('late'); DROP PUBLICATION feed");
   });
 
-  it('gives no rights to a view that takes the name of a sequence while it is being read', async () => {
+  it("names the limit of a subscriber's origins, which 18 has a setting of its own for", async () => {
+    const found = await onServer(move, move.own, (session) => workerObjections(session, 'the cluster', 9));
+    expect(found.map(({ because }) => because)).toContain(
+      'max_active_replication_origins of the cluster is too low for 9 databases',
+    );
+  });
+
+  it('compares although a logical message returns an unrelated position, as on Aurora', async () => {
+    const signature = '(bool, text, text, bool)';
+    await source.sql(`ALTER FUNCTION pg_logical_emit_message${signature} RENAME TO emit;
+      CREATE FUNCTION pg_catalog.pg_logical_emit_message(bool, text, text, bool DEFAULT false) RETURNS pg_lsn LANGUAGE sql
+        AS $$ SELECT pg_catalog.emit($1, $2, $3, $4); SELECT 'B0234/7C794C04'::pg_lsn $$`);
+    expect(await differences()).toEqual([]);
+    await source.sql(`DROP FUNCTION pg_logical_emit_message${signature};
+      ALTER FUNCTION emit${signature} RENAME TO pg_logical_emit_message`);
+  });
+
+  it("keeps the way back's password out of a log of statements, though the administrator may change only that setting", async () => {
+    await source.sql(`GRANT SET ON PARAMETER log_statement TO master;
+      ALTER SYSTEM SET log_statement = ddl; SELECT pg_reload_conf()`);
     expect((await handTo('own')).result).toBe('done');
+    const log = readFileSync(join(source.top, 'log'), 'utf8');
+    expect(log).toContain('statement: ');
+    expect(log).not.toContain('S3cretwayback');
+  });
+
+  it('gives no rights to a view that takes the name of a sequence while it is being read', async () => {
     await untilFollowing();
     const swapping = own.sql(
       `BEGIN; ALTER SEQUENCE spare RENAME TO spare_s;

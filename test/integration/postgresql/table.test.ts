@@ -3,6 +3,7 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { loadTables } from '../../../src/backup/pgbackrest/jobs/restore-table.ts';
+import { readAll } from '../../../src/backup/pgbackrest/restore.ts';
 import { withDatabase } from '../../../src/backup/pgbackrest/rows.ts';
 import { wantedTables } from '../../../src/backup/pgbackrest/table/names.ts';
 import { client } from '../../../src/backup/pgbackrest/tool.ts';
@@ -219,6 +220,14 @@ describe.for([15, 17])('PostgreSQL %i', { timeout: 300_000 }, (version) => {
     const calls = spied();
     expect(calls).toEqual(expect.arrayContaining(['shop in check', 'shop in domain', 'shop in partition']));
     expect(notByOwner(calls)).toEqual([]);
+  });
+
+  it("runs none of an owner's code to read every row, as the verification of a backup does", async () => {
+    await shop(`SET ROLE shop; ${hostileSchema}`);
+    const spied = spyLog(join(then.top, 'home/log'));
+    expect(spied()).toContain('shop in check');
+    expect((await readAll(then.open, then.at)).tables).toBeGreaterThan(2);
+    expect(spied()).toEqual([]);
   });
 
   it.for(['DELETE FROM vault.ledger', 'DROP TABLE vault.ledger'])(

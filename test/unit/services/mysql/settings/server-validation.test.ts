@@ -6,6 +6,7 @@ import type { ValidationWant } from '../../../../../src/model/want.ts';
 import { dialects } from '../../../../../src/services/mysql/dialect/index.ts';
 import type { DialectName } from '../../../../../src/services/mysql/observed.ts';
 import { optionsSchema } from '../../../../../src/services/mysql/options.ts';
+import { variableName } from '../../../../../src/services/mysql/settings/reserved.ts';
 import { validationWant } from '../../../../../src/services/mysql/settings/server-validation.ts';
 import * as by from '../../../../support/builders/mysql.ts';
 import { stagesOf } from '../../../../support/builders/mysql-stages.ts';
@@ -32,6 +33,19 @@ const refused = (...args: Parameters<typeof judged>) =>
       answer?.refused === undefined ? [] : [[line.split(' ')[0], answer.refused]],
     ),
   );
+
+it.for(['plugin_dir', 'loose-plugin-dir', 'plugin_di', 'basedir', 'wsrep_provider'])(
+  'a preview does not show %s to the server, which would load a library from there',
+  (key) => {
+    const options = { ...optionsSchema.parse({}), settings: { [key]: '/tmp', max_connections: 9 } };
+    const content = [`${variableName(key)} = /tmp\nmax_connections = 9`];
+    const files = [{ kind: 'file', path, mode: 0, owner: '', group: '', content, because: '' } as const];
+    const shown = (more: { isPreview?: true }) =>
+      validationWant('mysql', options, dialects.mariadb, files, { state: emptyState, ...more })[0]?.settings
+        .length;
+    expect([shown({}), shown({ isPreview: true })]).toEqual([2, 1]);
+  },
+);
 
 describe("the server's validation messages", () => {
   it('refuse a value that it cannot read, and one that it would misread', () => {
