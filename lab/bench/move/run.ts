@@ -56,7 +56,7 @@ const firstCopy = async (hosts: readonly Host[], ledger: Ledger, patienceMs: num
     for (const host of hosts) said += (await agent(host, 'status')).stdout.replaceAll(/\s+/g, ' ');
     const [text] = /[\d.]+ \w+ of [\d.]+ \w+, [\w .]+? left/.exec(said) ?? [];
     if (text !== undefined) progress.push({ seconds: secondsSince(start), text });
-    console.error(`${secondsSince(start).toFixed(0)} s: ${text ?? said.slice(0, 400)}`);
+    console.error(`${secondsSince(start).toFixed(0)} s: ${text ?? said.slice(0, 1_500)}`);
     return said.includes(`follows ${sourceAddress}`);
   };
   await until('the standby follows', follows, async () => said, patienceMs, 20_000);
@@ -71,19 +71,19 @@ const moveIn = async ({ bed, hosts }: Cluster, source: Source, gigabytes: number
   await plain.boot();
   await source.start(plain);
   const bytes = await step(`${source.title}: ${rows} rows`, () => fill(source, plain, rows));
-  const duringCopy = await openLedger({ bed, hosts: [plain] }, { clients: 0, local: 1, idle: false });
+  const ledger = await openLedger({ bed, hosts: [plain, ...hosts] }, { clients: 2, asksServers: true, idle: false });
   let writer = plain;
   let sysbench = startSysbench(bed, rows, () => writer);
   try {
     await sysbench.untilCommits(plain);
-    const copied = await step('the first copy', () => firstCopy(hosts, duringCopy, patienceMs));
+    const copied = await step('the first copy', () => firstCopy(hosts, ledger, patienceMs));
     const primary = await source.primaryOf(hosts);
 
     sysbench.stop();
-    await untilFollowed(duringCopy, hosts, patienceMs);
+    await untilFollowed(ledger, hosts, patienceMs);
     const burstStart = Date.now();
     const transactions = await step('a burst of writes', () => burstOf(bed, plain, rows, burstSeconds));
-    await untilFollowed(duringCopy, hosts, patienceMs);
+    await untilFollowed(ledger, hosts, patienceMs);
     const standbyRate = transactions / secondsSince(burstStart);
 
     sysbench = startSysbench(bed, rows, () => writer);
@@ -94,19 +94,14 @@ const moveIn = async ({ bed, hosts }: Cluster, source: Source, gigabytes: number
     );
     const checkSeconds = secondsSince(checkStart);
 
-    const earlier = await duringCopy.stop();
-    const ledger = await openLedger({ bed, hosts: [plain, primary] }, { asksServers: true, idle: false });
-    await untilFollowed(ledger, hosts, patienceMs);
     await step('the cutover', () => source.cutOver(primary, plain));
     writer = primary;
     await sysbench.untilCommits(primary);
     await untilFollowed(ledger, hosts);
     const notes = await ledger.stop();
     const replicas = hosts.filter((host) => host !== primary);
-    for (const some of [earlier, notes]) {
-      const faults = faultsIn(await closeBooks(some, primary, replicas), 'lossless');
-      if (faults.length > 0) throw new Error(`the ledger has faults: ${faults.join('; ')}`);
-    }
+    const faults = faultsIn(await closeBooks(notes, primary, replicas), 'lossless');
+    if (faults.length > 0) throw new Error(`the ledger has faults: ${faults.join('; ')}`);
     const pauseSeconds = standstillMs(notes, primary) / 1_000;
     return {
       bytes,
