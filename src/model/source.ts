@@ -13,6 +13,8 @@ export interface SourceStatus {
   readonly host: string;
   /** The primary is in recovery too. */
   readonly physical?: true;
+  /** The first copy of some table is under way. */
+  readonly copying?: true;
   /** Absent while replication from the source does not run. */
   readonly lagSeconds?: number;
   /** When the source last answered the primary's agent, ms since 1970. */

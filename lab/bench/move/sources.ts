@@ -70,6 +70,7 @@ const mariadb: Source = {
       '--innodb-buffer-pool-size=256M',
       '--max-binlog-size=1G',
       '--sync-binlog=1',
+      '--character-set-server=utf8mb4',
     ]);
     await sql(plain, sourceAccount('mariadb'));
   },

@@ -87,13 +87,14 @@ export const serverReport = declareReport('A replicated database server', {
     .object({
       host: z.string(),
       physical: z.literal(true).exactOptional(),
+      copying: z.literal(true).exactOptional(),
       lagSeconds: z.number().exactOptional(),
       seenAt: z.number().exactOptional(),
       missing: z.number().exactOptional(),
       missingBytes: z.number().exactOptional(),
     })
     .describe(
-      "on a standby's primary: its source, its lag, when that last answered, and how many transactions or bytes were missing then",
+      "on a standby's primary: its source, whether the first copy is under way, its lag, when that last answered, and how many transactions or bytes were missing then",
     ),
 });
 

@@ -7,8 +7,12 @@ import type { Host } from './input.ts';
 export const sourceOf = (primary: Host | undefined, service: string): SourceStatus | undefined =>
   serverReport.anyAge(primary?.status, service).source;
 
-export const followingText = ({ host, lagSeconds }: SourceStatus): string =>
-  `is read-only and ${lagSeconds === undefined ? `receives nothing from ${host}` : `follows ${host} (${lagSeconds} s behind)`}`;
+export const followingText = ({ host, copying, lagSeconds }: SourceStatus): string => {
+  if (lagSeconds !== undefined) return `is read-only and follows ${host} (${lagSeconds} s behind)`;
+  return copying
+    ? `is read-only and copies the data of ${host}`
+    : `is read-only and receives nothing from ${host}`;
+};
 
 export const standbyOf = (
   primary: Host | undefined,

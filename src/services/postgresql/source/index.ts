@@ -55,8 +55,20 @@ export const withSource = <Own extends Observed>(
     return [...server.desired(input, facts, seen), ...(isDue ? [sourceStage(input, !state.readOnly)] : [])];
   },
   publish: (input, seen, facts) => {
-    const { direction, host = input.options.source?.hosts[0] ?? '', lagSeconds, seenAt } = seen.move ?? {};
-    const source = { host, ...(lagSeconds !== undefined && { lagSeconds }), ...(seenAt && { seenAt }) };
+    const {
+      direction,
+      host = input.options.source?.hosts[0] ?? '',
+      lagSeconds,
+      seenAt,
+      doing,
+      problems,
+    } = seen.move ?? {};
+    const source = {
+      host,
+      ...(doing !== undefined && problems?.length === 0 && { copying: true as const }),
+      ...(lagSeconds !== undefined && { lagSeconds }),
+      ...(seenAt && { seenAt }),
+    };
     return {
       ...server.publish(input, seen, facts),
       ...(direction === 'in' && serverReport.write({ source })),
