@@ -19,6 +19,7 @@ import type { Comparison, Difference } from '../report.ts';
 import { accountDifferences, readAccounts } from './accounts.ts';
 import { objectsOn, type SchemaObject, type Table, tablesOn } from './catalog.ts';
 import { counterDifference, readSequence, type Sequence, sequenceDifference } from './counters.ts';
+import { lockOutWriters } from './lock.ts';
 import { variableDifferences } from './variables.ts';
 
 export interface Pair {
@@ -58,7 +59,7 @@ const openSnapshots = async (pair: Pair, table: Table, source: Session, own: Ses
   await catchUp(pair, source, own, catchUpMs);
   await withSession(pair.source, pair.signal, async (lock) => {
     await lock.ask('SET SESSION lock_wait_timeout = 1, wait_timeout = 3');
-    await lock.ask(`LOCK TABLES ${sqlName(table)} READ`);
+    await lockOutWriters(lock, [table]);
     await catchUp(pair, lock, own, lockMs);
     await Promise.all([source, own].map(({ ask }) => ask('START TRANSACTION WITH CONSISTENT SNAPSHOT')));
     await lock.ask('UNLOCK TABLES');

@@ -17,6 +17,7 @@ import { column, text } from '../../services/mysql/dialect/rows.ts';
 import { executedIn, executedQuery } from '../../services/mysql/source/observe.ts';
 import { withoutStraySemicolons, withoutUnlistedDefaults } from './bodies.ts';
 import { databasesOn, type Table, tablesOn } from './catalog.ts';
+import { lockOutWriters } from './lock.ts';
 import type { Reached } from './open.ts';
 import { copyRows } from './rows.ts';
 
@@ -88,9 +89,9 @@ const mariadbSnapshot = async ({ ask }: Session): Promise<string> => {
 /** MySQL does not, so its tables are locked while the snapshot begins. The source ends the lock after 10 s by itself. */
 const mysqlSnapshot = (source: Session, { endpoint, signal }: Dump): Promise<string> =>
   withSession(endpoint, signal, async (lock) => {
-    const locks = (await tablesOn(source)).map((table) => `${sqlName(table)} READ`);
+    const tables = await tablesOn(source);
     await lock.ask('SET SESSION lock_wait_timeout = 2, wait_timeout = 10');
-    if (locks.length > 0) await lock.ask(`LOCK TABLES ${locks.join(', ')}`);
+    await lockOutWriters(lock, tables);
     const position = executedIn(await lock.ask(executedQuery('mysql')));
     await source.ask(snapshot);
     if (executedIn(await lock.ask(executedQuery('mysql'))) === position) return position;

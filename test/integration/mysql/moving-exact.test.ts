@@ -1,5 +1,6 @@
 /** A standby gets the values, definitions, grants and variables of its source, or names what it lacks. */
 import { execSync } from 'node:child_process';
+import { createConnection } from 'mysql2';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { DialectName } from '../../../src/backup/mysql/full/manifest.ts';
 import { leftBehind } from '../../../src/moving-in/mysql/left-behind.ts';
@@ -12,6 +13,11 @@ const moving = async (dialect: DialectName, settings: readonly string[] = []) =>
   onTestFinished(found.stop);
   return found;
 };
+
+/** The driver has this method, but its types lack it. */
+interface Streaming {
+  createBinlogStream(options: object): unknown;
+}
 
 const contents = [
   ...['CREATE DATABASE shop', 'USE shop', "SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO'"],
@@ -141,14 +147,19 @@ describe.each(['mariadb', 'mysql'] as const)('%s', { timeout: 600_000 }, (dialec
     );
     carryOver(await fill());
     expect(await fill()).toBe('');
-    const follow = {
-      mariadb: `CHANGE MASTER TO MASTER_HOST = '127.0.0.1', MASTER_PORT = ${port}, MASTER_USER = 'stream', MASTER_PASSWORD = 'stream',
-        MASTER_USE_GTID = no`,
-      mysql: `CHANGE REPLICATION SOURCE TO SOURCE_HOST = '127.0.0.1', SOURCE_PORT = ${port}, SOURCE_USER = 'stream',
-        SOURCE_PASSWORD = 'stream', GET_SOURCE_PUBLIC_KEY = 1`,
-    };
-    await onFilled(async (ask, _compared, pair) => {
-      await ask('SET GLOBAL server_id = 77', follow[dialect], 'START REPLICA IO_THREAD');
+    const logs = await source('FLUSH LOCAL BINARY LOGS', 'SHOW BINARY LOGS');
+    const stream = createConnection({ host: '127.0.0.1', port, user: 'stream', password: 'stream' });
+    stream.on('error', () => undefined);
+    onTestFinished(() => stream.destroy());
+    stream.query(
+      "SET @master_binlog_checksum = 'CRC32', @source_binlog_checksum = 'CRC32', @mariadb_slave_capability = 4",
+    );
+    (stream as unknown as Streaming).createBinlogStream({
+      serverId: 77,
+      filename: logs[1]?.at(-1)?.['Log_name'],
+      binlogPos: 4,
+    });
+    await onFilled(async (_ask, _compared, pair) => {
       const [unseen] = await leftBehind(pair);
       expect(unseen?.name).toBe('consumers');
       await source(unseen?.because.split('run there ')[1] ?? '');
@@ -156,6 +167,35 @@ describe.each(['mariadb', 'mysql'] as const)('%s', { timeout: 600_000 }, (dialec
         .poll(async () => (await leftBehind(pair)).map(({ name }) => name), { timeout: 30_000 })
         .toEqual(['consumer/stream', 'server/archive']);
     });
+  });
+
+  it('copies and compares a table on which some transaction is always open', async () => {
+    const { source, fill, carryOver, onFilled } = await moving(dialect);
+    await source(
+      'CREATE DATABASE shop',
+      'CREATE TABLE shop.busy (id INT PRIMARY KEY)',
+      'INSERT INTO shop.busy VALUES (1), (2), (3)',
+    );
+    let isOver = false;
+    const write = async (id: number): Promise<void> => {
+      while (!isOver)
+        await source(
+          'BEGIN',
+          `UPDATE shop.busy SET id = id WHERE id = ${id}`,
+          `DO SLEEP(0.${id + 1})`,
+          'ROLLBACK',
+        );
+    };
+    const writing = Promise.all([1, 2, 3].map(write));
+    try {
+      carryOver(await fill());
+      expect(await fill()).toBe('');
+      const { differences } = await onFilled((_ask, compared) => compared());
+      expect(differences.filter(({ kind }) => kind !== 'variable')).toEqual([]);
+    } finally {
+      isOver = true;
+      await writing;
+    }
   });
 
   it('moves random tables so that a client sees no difference', async () => {

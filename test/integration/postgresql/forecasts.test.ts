@@ -1,6 +1,7 @@
 /** A real PostgreSQL is driven towards each stop, and the printed remedy ends it. */
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { inspect } from 'node:util';
 import pg from 'pg';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { must } from '../../../lab/bed/run.ts';
@@ -222,7 +223,7 @@ it("runs none of an owner's code, and neither do the premises' questions", async
     { turn: 0, size: 1_000, watched: [] },
     unhurried(),
   );
-  expect(JSON.stringify(counters)).toContain('lair_id_seq');
+  expect(inspect(counters)).toContain('lair_id_seq');
   await sql.query(
     { socket, database: 'lair' },
     briefQuestions.map((question) => [question]),

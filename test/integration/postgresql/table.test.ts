@@ -225,7 +225,7 @@ describe.for([15, 17])('PostgreSQL %i', { timeout: 300_000 }, (version) => {
   it("runs none of an owner's code to read every row, as the verification of a backup does", async () => {
     await shop(`SET ROLE shop; ${hostileSchema}`);
     const spied = spyLog(join(then.top, 'home/log'));
-    expect(spied()).toContain('shop in check');
+    expect(spied()).toContain('shop in index');
     expect((await readAll(then.open, then.at)).tables).toBeGreaterThan(2);
     expect(spied()).toEqual([]);
   });
