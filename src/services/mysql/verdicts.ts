@@ -31,7 +31,8 @@ export const listenVerdict = (login: Login, role: RecordedRole, port: number): C
   if (login.kind === 'untried') return say('unknown', 'not tried', login.because);
   if (login.kind !== 'silent') return say('pass', 'it answers', 'a connection was made');
   if (role.kind === 'undecided') {
-    return say('degraded', 'no answer', `a blank server has networking off: ${role.because}`);
+    const closed = say('degraded', 'no answer', `a blank server has networking off: ${role.because}`);
+    return { ...closed, remedy: 'agent status --watch # it listens once it has a role' };
   }
   return say('fail', 'no answer', login.because);
 };

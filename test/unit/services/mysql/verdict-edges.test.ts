@@ -5,6 +5,7 @@ import type { CheckVerdict } from '../../../../src/services/common/check-verdict
 import { mariadb } from '../../../../src/services/mysql/dialect/mariadb.ts';
 import type { ServerState } from '../../../../src/services/mysql/observed.ts';
 import * as judge from '../../../../src/services/mysql/verdicts.ts';
+import { remedyOfCheck } from '../../../../src/status/overview/remedies.ts';
 import * as by from '../../../support/builders/mysql.ts';
 import { replicating } from '../../../support/builders/mysql-stages.ts';
 
@@ -60,6 +61,13 @@ describe('the port', () => {
     const verdict = judge.listenVerdict({ kind: 'silent', because: 'ECONNREFUSED' }, undecided, 3306);
     expect(brief(verdict)).toBe(
       'degraded: no answer (a blank server has networking off: no epoch is active yet)',
+    );
+  });
+
+  it('of a blank server is waited for, since no restart opens it', () => {
+    const verdict = judge.listenVerdict({ kind: 'silent', because: 'ECONNREFUSED' }, undecided, 3306);
+    expect(remedyOfCheck({ ...verdict, service: 'mysql' }, { ...verdict, service: 'mysql' })).toBe(
+      'agent status --watch # it listens once it has a role',
     );
   });
 });
