@@ -19,7 +19,7 @@ const sayPrimary = defineCheck(
 );
 
 const primaryVerdict = (input: Input, { primary, claims, replicas }: Routing): CheckVerdict => {
-  const { agentPort, serverPort } = upstreamOf(input);
+  const { agentPort, serverPort, protocol } = upstreamOf(input);
   if (claims > 1)
     return sayPrimary(
       'fail',
@@ -28,11 +28,13 @@ const primaryVerdict = (input: Input, { primary, claims, replicas }: Routing): C
         ? 'both clusters take writes: remove the option standby, or name a cluster that follows the first'
         : 'members has hosts of several clusters: list only one',
     );
+  // MySQL's standby offers its read-only primary to routers.
+  const unlessStandby = protocol === 'postgresql' ? '; a standby offers none until agent cutover' : '';
   if (primary === '')
     return sayPrimary(
       'fail',
       'no primary',
-      `run agent status on a database host; if it shows a primary, let this host reach ports ${agentPort} and ${serverPort} there`,
+      `run agent status on a database host; if it shows a primary, let this host reach ports ${agentPort} and ${serverPort} there${unlessStandby}`,
     );
   return sayPrimary('pass', primary, `its agent says so; replicas that serve: ${replicas}`);
 };

@@ -107,6 +107,13 @@ it('fails without a primary only outside the cluster', () => {
   expect([outcomes(outside), outcomes(inputOf({}))]).toEqual([['pass', 'pass', 'fail'], ['pass']]);
 });
 
+it("names a missing cutover as a reason for no primary, which only PostgreSQL's standby withholds", () => {
+  const reasonFor = (protocol: string) =>
+    verdictsOf(inputOf({ group: 'orders', protocol }), observed({ primary: '' })).at(-1)?.because;
+  expect(reasonFor('postgresql')).toContain('a standby offers none until agent cutover');
+  expect(reasonFor('mysql')).toMatch(/ports 8701 and 3306 there$/);
+});
+
 it('is told to hold connections for a switchover, but not for its plan, by its target, or for long', () => {
   const identity = known({ instance: 'i-1', address: '', hostname: '', tags: {} }, at);
   const admission = new Admission();
