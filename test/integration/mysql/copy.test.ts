@@ -11,7 +11,7 @@ import { askForCopy, secured } from '../../../src/backup/mysql/seed/wire.ts';
 import { type MariadbPrograms, mariadbPrograms } from '../../../src/backup/mysql/servers/mariadb/programs.ts';
 import { close, listen, listenerFor } from '../../../src/daemon/http/server.ts';
 import { systemClock } from '../../../src/host/clock/system.ts';
-import { mysql2Sql } from '../../../src/host/sql/mysql2.ts';
+import { mysql2Sql, withSession } from '../../../src/host/sql/mysql2.ts';
 import type { Row } from '../../../src/host/sql/port.ts';
 import { copyBegins } from '../../../src/model/copy.ts';
 import { blankMariadb } from '../../support/mysql/alone.ts';
@@ -89,14 +89,19 @@ afterAll(async () => {
 }, 60_000);
 
 /** One copy into a new directory, as the two units make it. */
-const copy = async (name: string, theirs: MariadbPrograms, own: MariadbPrograms): Promise<string> => {
+const copy = async (
+  name: string,
+  theirs: MariadbPrograms,
+  own: MariadbPrograms,
+  donor = source,
+): Promise<string> => {
   const listener = listenerFor({ get: {} }, () => undefined, {
     keys: () => [key],
     giver: () => ['give'],
     handOver: async (_, socket) => {
       socket.write(`${copyBegins}\n`);
       const to = await secured(socket, key);
-      await giveCopy({ to, socket: source, sql, signal, programs: theirs }).catch(() => undefined);
+      await giveCopy({ to, socket: donor, sql, signal, programs: theirs }).catch(() => undefined);
     },
   });
   await listen(listener, { host: '127.0.0.1', port: 0 });
@@ -138,6 +143,46 @@ it('has all that was written before and since, and no row twice', { timeout: 180
   const state = 'SELECT @@gtid_binlog_state AS state';
   const wanted = await query(source, state);
   await expect.poll(() => query(replica, state), { timeout: 60_000 }).toEqual(wanted);
+  const checksum = 'CHECKSUM TABLE shop.orders';
+  expect(await query(replica, checksum)).toEqual(await query(source, checksum));
+});
+
+it("starts although the donor's parallel applier had prepared transactions, and keeps an application's", {
+  timeout: 180_000,
+}, async () => {
+  const xa = [
+    "XA START 'own'",
+    "INSERT INTO shop.orders (what) VALUES ('xa')",
+    "XA END 'own'",
+    "XA PREPARE 'own'",
+  ];
+  const follow = [
+    `CHANGE MASTER TO MASTER_HOST='${address}', MASTER_PORT=33306, MASTER_USER='r', MASTER_PASSWORD='r', MASTER_USE_GTID=slave_pos`,
+    'START SLAVE',
+  ];
+  const untilFollowed = async (replica: string) => {
+    const state = 'SELECT @@gtid_binlog_state AS state';
+    await expect.poll(() => query(replica, state), { timeout: 60_000 }).toEqual(await query(source, state));
+  };
+  const donor = start('donor', await copy('donor', mariadbPrograms, mariadbPrograms), 3);
+  await answers(donor);
+  await query(donor, 'SET GLOBAL slave_parallel_threads = 4, innodb_lock_wait_timeout = 170', ...follow);
+  await query(source, ...xa);
+  await untilFollowed(donor);
+  const datadir = await withSession({ socket: donor }, signal, async (reader) => {
+    await reader.ask('BEGIN', 'SELECT id FROM shop.orders WHERE id = 1 FOR UPDATE');
+    const insert = "INSERT INTO shop.orders (what) VALUES ('behind')";
+    await query(source, "UPDATE shop.orders SET what = 'held' WHERE id = 1", insert, insert);
+    const waiting = `SELECT COUNT(*) AS n FROM information_schema.processlist WHERE state = 'Waiting for prior transaction to commit'`;
+    await until('two workers have prepared', async () => Number((await query(donor, waiting))['n']) === 2);
+    return copy('prepared', mariadbPrograms, mariadbPrograms, donor);
+  });
+  const replica = start('prepared', datadir, 4);
+  await answers(replica);
+  expect(await query(replica, 'XA RECOVER')).toMatchObject({ gtrid_length: 3 });
+  await query(replica, ...follow);
+  await query(source, "XA COMMIT 'own'");
+  await untilFollowed(replica);
   const checksum = 'CHECKSUM TABLE shop.orders';
   expect(await query(replica, checksum)).toEqual(await query(source, checksum));
 });

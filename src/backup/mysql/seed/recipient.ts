@@ -11,7 +11,12 @@ import { makeDirectoryFor } from '../../runner/scratch.ts';
 import { runTool } from '../../runner/tool.ts';
 import { setPosition } from '../servers/mariadb/position.ts';
 import { assertSameSeries, type MariadbPrograms, mariadbPrograms } from '../servers/mariadb/programs.ts';
-import { prepareMariadb, removeBackupToolFiles, unpackMariadb } from '../servers/mariadb/restore.ts';
+import {
+  prepareMariadb,
+  recoverMariadb,
+  removeBackupToolFiles,
+  unpackMariadb,
+} from '../servers/mariadb/restore.ts';
 import { encodeMessage, type Frame, framesIn } from './frames.ts';
 import { type Progress, spaceOf, tooFull } from './progress.ts';
 
@@ -114,6 +119,7 @@ export const takeCopy = async (input: TakeInput): Promise<void> => {
   const taken = await received(input, data);
   await progress.say({ phase: 'preparing' });
   await prepareMariadb(data, undefined, signal, programs);
+  await recoverMariadb(data, signal, programs);
   await setPosition({ ...taken, directory: data, signal, programs });
   await removeBackupToolFiles(data);
   await runTool(['sync', '-f', data], signal);

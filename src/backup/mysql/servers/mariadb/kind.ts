@@ -16,7 +16,7 @@ import { parseGtid, parsePosition } from './gtid.ts';
 import { setPosition } from './position.ts';
 import { mariadbPrograms, versionOf } from './programs.ts';
 import { replayUnder } from './replay.ts';
-import { prepareMariadb, removeBackupToolFiles, unpackMariadb } from './restore.ts';
+import { prepareMariadb, recoverMariadb, removeBackupToolFiles, unpackMariadb } from './restore.ts';
 import { startScratch } from './scratch-server.ts';
 import { assertIntact, upgradeMariadb } from './upgrade.ts';
 
@@ -59,7 +59,10 @@ const fill: ServerKind['fill'] = async (directory, data, { manifest, signal, doi
   // Release 0.2.0 recorded only this setting.
   const earlier = { variables: { lower_case_table_names: String(nameCase) }, plugins: [] };
   const prepare = () => prepareMariadb(directory, server ?? earlier, signal);
-  if (!isLaterSeries(await version(signal), serverVersion)) return prepare();
+  if (!isLaterSeries(await version(signal), serverVersion)) {
+    await prepare();
+    return recoverMariadb(directory, signal);
+  }
   await fromEarlierSeries(serverVersion, async () => {
     await prepare();
     doing(`upgrading it from ${seriesOf(serverVersion)}`);

@@ -7,6 +7,7 @@ import { OperatorError } from '../../../../model/errors.ts';
 import { checkTables } from '../check-tables.ts';
 import { confinedTo } from '../confined.ts';
 import { upgradeWith } from '../upgrade.ts';
+import { rollBackUnlogged } from './restore.ts';
 import { startScratch } from './scratch-server.ts';
 
 const failed = (why: string): OperatorError => new OperatorError('failed', why, 'use another backup');
@@ -20,7 +21,11 @@ export const upgradeMariadb = (
     directory,
     signal,
     (input) =>
-      startScratch(directory, { ...input, prefix, settings: ['--skip-grant-tables', ...input.settings] }),
+      startScratch(directory, {
+        ...input,
+        prefix,
+        settings: ['--skip-grant-tables', rollBackUnlogged, ...input.settings],
+      }),
     async ({ socket }, log) => {
       // 11.8.9 reports success here, and has left indexes without some of their entries.
       if (/Upgraded the change buffer: [1-9]/.test(log))
