@@ -1,6 +1,5 @@
 /** A standby gets the values, definitions, grants and variables of its source, or names what it lacks. */
 import { execSync } from 'node:child_process';
-import { createConnection } from 'mysql2';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { DialectName } from '../../../src/backup/mysql/full/manifest.ts';
 import { leftBehind } from '../../../src/moving-in/mysql/left-behind.ts';
@@ -13,11 +12,6 @@ const moving = async (dialect: DialectName, settings: readonly string[] = []) =>
   onTestFinished(found.stop);
   return found;
 };
-
-/** The driver has this method, but its types lack it. */
-interface Streaming {
-  createBinlogStream(options: object): unknown;
-}
 
 const contents = [
   ...['CREATE DATABASE shop', 'USE shop', "SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO'"],
@@ -147,18 +141,14 @@ describe.each(['mariadb', 'mysql'] as const)('%s', { timeout: 600_000 }, (dialec
     );
     carryOver(await fill());
     expect(await fill()).toBe('');
-    const logs = await source('FLUSH LOCAL BINARY LOGS', 'SHOW BINARY LOGS');
-    const stream = createConnection({ host: '127.0.0.1', port, user: 'stream', password: 'stream' });
-    stream.on('error', () => undefined);
-    onTestFinished(() => stream.destroy());
-    stream.query(
-      "SET @master_binlog_checksum = 'CRC32', @source_binlog_checksum = 'CRC32', @mariadb_slave_capability = 4",
-    );
-    (stream as unknown as Streaming).createBinlogStream({
-      serverId: 77,
-      filename: logs[1]?.at(-1)?.['Log_name'],
-      binlogPos: 4,
-    });
+    const follow = {
+      mariadb: `CHANGE MASTER TO MASTER_HOST = '127.0.0.1', MASTER_PORT = ${port}, MASTER_USER = 'stream', MASTER_PASSWORD = 'stream',
+        MASTER_USE_GTID = no`,
+      mysql: `CHANGE REPLICATION SOURCE TO SOURCE_HOST = '127.0.0.1', SOURCE_PORT = ${port}, SOURCE_USER = 'stream',
+        SOURCE_PASSWORD = 'stream', GET_SOURCE_PUBLIC_KEY = 1`,
+    };
+    const replica = await moving(dialect);
+    await replica.source('SET GLOBAL server_id = 77', follow[dialect], 'START REPLICA IO_THREAD');
     await onFilled(async (_ask, _compared, pair) => {
       const [unseen] = await leftBehind(pair);
       expect(unseen?.name).toBe('consumers');
