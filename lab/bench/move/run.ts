@@ -12,6 +12,8 @@ import { burstOf, startSysbench } from '../size/sysbench.ts';
 import { account } from '../size/table.ts';
 import { type Source, sourceAddress } from './sources.ts';
 
+/** Transactions a second. */
+export const rate = 50;
 export const burstSeconds = 20;
 const rowBytes = 1_024;
 const batchRows = 65_536;
@@ -71,9 +73,12 @@ const moveIn = async ({ bed, hosts }: Cluster, source: Source, gigabytes: number
   await plain.boot();
   await source.start(plain);
   const bytes = await step(`${source.title}: ${rows} rows`, () => fill(source, plain, rows));
-  const ledger = await openLedger({ bed, hosts: [plain, ...hosts] }, { clients: 2, asksServers: true, idle: false });
+  const ledger = await openLedger(
+    { bed, hosts: [plain, ...hosts] },
+    { clients: 2, asksServers: true, idle: false },
+  );
   let writer = plain;
-  let sysbench = startSysbench(bed, rows, () => writer);
+  let sysbench = startSysbench(bed, rows, () => writer, rate);
   try {
     await sysbench.untilCommits(plain);
     const copied = await step('the first copy', () => firstCopy(hosts, ledger, patienceMs));
@@ -86,7 +91,7 @@ const moveIn = async ({ bed, hosts }: Cluster, source: Source, gigabytes: number
     await untilFollowed(ledger, hosts, patienceMs);
     const standbyRate = transactions / secondsSince(burstStart);
 
-    sysbench = startSysbench(bed, rows, () => writer);
+    sysbench = startSysbench(bed, rows, () => writer, rate);
     await sysbench.untilCommits(plain);
     const checkStart = Date.now();
     await step('the comparison', () =>

@@ -1,8 +1,8 @@
 /** A move of gigabytes from a plain server into a cluster, under load: one part for each server. */
-import { burstSeconds, type Moved, measureMove } from '../move/run.ts';
+import { burstSeconds, type Moved, measureMove, rate } from '../move/run.ts';
 import { sources } from '../move/sources.ts';
 import type { Part } from '../part.ts';
-import { rate, threads } from '../size/sysbench.ts';
+import { threads } from '../size/sysbench.ts';
 import { tableOf } from '../table.ts';
 
 const method = `\`npm run bench -- move --gb 5\` measures this section and the next, once each. \`move-mariadb\` and \`move-postgresql\` measure one.

@@ -42,10 +42,9 @@ export const burstOf = async (bed: Bed, host: Host, rows: number, seconds: numbe
   return Number(transactions);
 };
 
-const steadily = [`--rate=${rate}`, '--time=0', '--report-interval=1'];
-
 /** `writer`: the host that has acknowledged a commit last. */
-export const startSysbench = (bed: Bed, rows: number, writer: () => Host): Sysbench => {
+export const startSysbench = (bed: Bed, rows: number, writer: () => Host, perSecond = rate): Sysbench => {
+  const steadily = [`--rate=${perSecond}`, '--time=0', '--report-interval=1'];
   const seconds: number[] = [];
   let run: { readonly on: Host; readonly child: ChildProcess; commits: boolean; said: string } | undefined;
   const start = (on: Host): NonNullable<typeof run> => {

@@ -63,6 +63,11 @@ const query = async (socket: string, ...statements: readonly string[]): Promise<
 const answers = (socket: string) =>
   until('the server answers', async () => (await query(socket, 'SELECT 1 AS a'))['a'] === 1);
 
+const follow = [
+  `CHANGE MASTER TO MASTER_HOST='${address}', MASTER_PORT=33306, MASTER_USER='r', MASTER_PASSWORD='r', MASTER_USE_GTID=slave_pos`,
+  'START SLAVE',
+];
+
 let source = '';
 
 beforeAll(async () => {
@@ -156,10 +161,6 @@ it("starts although the donor's parallel applier had prepared transactions, and 
     "XA END 'own'",
     "XA PREPARE 'own'",
   ];
-  const follow = [
-    `CHANGE MASTER TO MASTER_HOST='${address}', MASTER_PORT=33306, MASTER_USER='r', MASTER_PASSWORD='r', MASTER_USE_GTID=slave_pos`,
-    'START SLAVE',
-  ];
   const untilFollowed = async (replica: string) => {
     const state = 'SELECT @@gtid_binlog_state AS state';
     await expect.poll(() => query(replica, state), { timeout: 60_000 }).toEqual(await query(source, state));
@@ -193,6 +194,32 @@ const script = (name: string, text: string): string => {
   chmodSync(path, 0o755);
   return path;
 };
+
+it("has the position of its data, although a busy replica's tool reports an earlier one", {
+  timeout: 180_000,
+}, async () => {
+  const donor = start('lagging', await copy('lagging', mariadbPrograms, mariadbPrograms), 5);
+  await answers(donor);
+  const { at: earlier } = await query(donor, 'SELECT @@gtid_slave_pos AS at');
+  await query(source, "INSERT INTO shop.orders (what) VALUES ('in between')");
+  const { at } = await query(source, 'SELECT @@gtid_binlog_pos AS at');
+  await query(donor, ...follow, `DO MASTER_GTID_WAIT('${at}')`);
+  // The lag lasts only for moments, so the tool's output is edited as it passes.
+  const edit = (command: string) =>
+    `${command} "$@" 2>${top}/said; code=$?; sed 's/${at}/${earlier}/' ${top}/said >&2; exit $code`;
+  const backup = script('lagging-backup', edit(mariadbPrograms.backup));
+  const stream = script(
+    'lagging-stream',
+    `${mariadbPrograms.stream} "$@" && sed -i 's/${at}/${earlier}/' "$3"/*_binlog_info`,
+  );
+  const datadir = await copy('exact', { ...mariadbPrograms, backup }, { ...mariadbPrograms, stream }, donor);
+  const replica = start('exact', datadir, 6);
+  await answers(replica);
+  expect(await query(replica, 'SELECT @@gtid_slave_pos AS at, @@gtid_binlog_state AS state')).toEqual({
+    at,
+    state: at,
+  });
+});
 
 it('is discarded when the tool is killed midway: no server is started on it', {
   timeout: 120_000,

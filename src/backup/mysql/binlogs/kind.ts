@@ -75,6 +75,8 @@ export interface LogKind {
   readonly read: (sql: Sql, socket: string, ctx: CallContext) => Promise<Binlogs>;
   /** `known`: `LocalLog.known`, or the position before a stored log. */
   readonly scan: (each: OnTransaction, known: Point | undefined) => LogScan;
+  /** How far restored data has come by its own record, where the backup's position may be short of that. */
+  readonly appliedIn?: (directory: string) => Promise<Point | undefined>;
   /** `directory` holds prepared data and `count` logs. `last`: the last transaction in those logs. */
   readonly replay: (
     directory: string,

@@ -31,9 +31,9 @@ const refuseOtherOrder = (previous: Point | undefined, next: Point, bound: Point
 
 /**
  * Call `each` with a log's transactions in order, and it fills `cut`. `moment`: only transactions before this time are
- * wanted, ms since 1970. `through`: the GTID of the last wanted transaction.
+ * wanted, ms since 1970. `through`: the GTID of the last wanted transaction. `applied`: what the data has already.
  */
-export const cutter = ({ log, after, upTo }: Step, moment: number, through?: string) => {
+export const cutter = ({ log, after, upTo }: Step, moment: number, through?: string, applied?: Point) => {
   const cut: Cut = {};
   let [isOver, isThrough] = [false, false];
   let previous = log.before;
@@ -43,13 +43,20 @@ export const cutter = ({ log, after, upTo }: Step, moment: number, through?: str
     previous = transaction;
     if (isOver || (after !== undefined && isUpTo(transaction, after))) return;
     const isBeyond = !isUpTo(transaction, upTo);
-    if (isBeyond || isThrough || transaction.at * 1_000 >= moment) {
+    const isApplied = applied !== undefined && isUpTo(transaction, applied);
+    if (isApplied && isThrough)
+      throw new OperatorError(
+        'refused',
+        `the backup already has ${nameOf(transaction)}`,
+        'name an earlier one: --from ID',
+      );
+    if (isBeyond || isThrough || (!isApplied && transaction.at * 1_000 >= moment)) {
       isOver = true;
       cut.to = transaction.offset;
       if (!isBeyond) cut.end = transaction;
       return;
     }
-    cut.from ??= transaction.offset;
+    if (!isApplied) cut.from ??= transaction.offset;
     cut.last = transaction;
     isThrough = through !== undefined && nameOf(transaction) === through;
   };

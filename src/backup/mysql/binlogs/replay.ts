@@ -11,7 +11,7 @@ import { changeSettings, installStatements } from '../servers/server-settings.ts
 import { relayLog } from './applier.ts';
 import { type LogKind, ReplayEnded, type ReplayOptions, type Transaction } from './kind.ts';
 import { type Cut, cutter } from './moment.ts';
-import { showPoint } from './point.ts';
+import { type Point, showPoint } from './point.ts';
 import type { Step } from './route.ts';
 import { nextTransactionTime, orDamaged, type RelayLogFile, UnreplayableError } from './unreplayable.ts';
 
@@ -28,6 +28,10 @@ export interface ReplayLogsOptions extends Keys, Omit<ReplayOptions, 'afterwards
   readonly zstd: Zstd;
 }
 
+interface Replay extends ReplayLogsOptions {
+  readonly applied: Point | undefined;
+}
+
 export interface Replayed {
   /** The last transaction replayed; undefined if nothing came between the backup and the target. */
   readonly last?: Transaction;
@@ -35,8 +39,8 @@ export interface Replayed {
   readonly next?: Transaction;
 }
 
-const fetchLog = async (step: Step, path: string, options: ReplayLogsOptions): Promise<Cut> => {
-  const { cut, each } = cutter(step, options.moment, options.through);
+const fetchLog = async (step: Step, path: string, options: Replay): Promise<Cut> => {
+  const { cut, each } = cutter(step, options.moment, options.through, options.applied);
   const scan = options.kind.scan(each, step.log.before);
   const data = whileRoom(await openBackup(options.catalog, step.log, options), options.room);
   async function* scanned(): AsyncGenerator<Buffer> {
@@ -68,7 +72,7 @@ const trim = async (path: string, { head = 0, from = head, to }: Cut, room: Room
 const nothing: Cut = {};
 
 /** A log past `moment` is fetched only to name the first transaction left out. If it is damaged, the replay just ends. */
-const fetchStep = async (step: Step, path: string, options: ReplayLogsOptions) => {
+const fetchStep = async (step: Step, path: string, options: Replay) => {
   const isBeyond = Date.parse(step.log.first) >= options.moment;
   try {
     const cut = await orDamaged(step.log, () => fetchLog(step, path, options));
@@ -94,7 +98,7 @@ const bySettings = (steps: readonly Step[]): readonly (readonly Step[])[] => {
 const replayRun = async (
   directory: string,
   steps: readonly Step[],
-  options: ReplayLogsOptions,
+  options: Replay,
 ): Promise<Replayed & { readonly isEnd: boolean }> => {
   const { doing, room, kind } = options;
   const done: { last?: Transaction; next?: Transaction; isEnd: boolean } = { isEnd: false };
@@ -114,7 +118,7 @@ const replayRun = async (
     done.isEnd = isEnd;
     if (isEnd) break;
   }
-  if (done.last === undefined) return done;
+  if (done.last === undefined || laid.length === 0) return done;
   doing(`replaying binary logs up to ${showPoint(done.last)}`);
   const { server } = steps[0]?.log ?? {};
   if (server !== undefined) await changeSettings(directory, server);
@@ -135,9 +139,10 @@ const replayRun = async (
 
 /** Replays the logs on the prepared data in `directory`. After a failure, logs are left behind in it. */
 export const replayLogs = async (directory: string, options: ReplayLogsOptions): Promise<Replayed> => {
+  const applied = await options.kind.appliedIn?.(directory);
   let replayed: Replayed = {};
   for (const steps of bySettings(options.steps)) {
-    const { isEnd, ...done } = await replayRun(directory, steps, options);
+    const { isEnd, ...done } = await replayRun(directory, steps, { ...options, applied });
     replayed = { ...replayed, ...done };
     if (isEnd) break;
   }

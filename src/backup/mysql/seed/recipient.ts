@@ -11,12 +11,8 @@ import { makeDirectoryFor } from '../../runner/scratch.ts';
 import { runTool } from '../../runner/tool.ts';
 import { setPosition } from '../servers/mariadb/position.ts';
 import { assertSameSeries, type MariadbPrograms, mariadbPrograms } from '../servers/mariadb/programs.ts';
-import {
-  prepareMariadb,
-  recoverMariadb,
-  removeBackupToolFiles,
-  unpackMariadb,
-} from '../servers/mariadb/restore.ts';
+import { recoverMariadb } from '../servers/mariadb/recover.ts';
+import { prepareMariadb, removeBackupToolFiles, unpackMariadb } from '../servers/mariadb/restore.ts';
 import { encodeMessage, type Frame, framesIn } from './frames.ts';
 import { type Progress, spaceOf, tooFull } from './progress.ts';
 

@@ -62,8 +62,10 @@ export const runConfined = async (
   directory: string,
   argv: readonly string[],
   signal: AbortSignal,
+  input?: string,
 ): Promise<void> => {
   const result = await runChild([...(await confinedTo(directory)), ...argv], {
+    ...(input !== undefined && { input }),
     signal,
     deadlineMs: Number.POSITIVE_INFINITY,
   });

@@ -15,8 +15,9 @@ import { checkDataLinks } from './data-links.ts';
 import { parseGtid, parsePosition } from './gtid.ts';
 import { setPosition } from './position.ts';
 import { mariadbPrograms, versionOf } from './programs.ts';
+import { appliedIn, recoverMariadb } from './recover.ts';
 import { replayUnder } from './replay.ts';
-import { prepareMariadb, recoverMariadb, removeBackupToolFiles, unpackMariadb } from './restore.ts';
+import { prepareMariadb, removeBackupToolFiles, unpackMariadb } from './restore.ts';
 import { startScratch } from './scratch-server.ts';
 import { assertIntact, upgradeMariadb } from './upgrade.ts';
 
@@ -67,6 +68,7 @@ const fill: ServerKind['fill'] = async (directory, data, { manifest, signal, doi
     await prepare();
     doing(`upgrading it from ${seriesOf(serverVersion)}`);
     await upgradeMariadb(directory, signal);
+    await recoverMariadb(directory, signal);
     await assertIntact(directory, signal);
   });
 };
@@ -94,5 +96,10 @@ export const mariadbKind: ServerKind = {
     await setPosition({ ...input, first: joining ? [] : ['DROP TABLE IF EXISTS hostkeel.identity'] });
     await removeBackupToolFiles(input.directory);
   },
-  logs: { read: readBinlogState, scan: (each) => new BinlogScan(each), replay: replayUnder([]) },
+  logs: {
+    read: readBinlogState,
+    scan: (each) => new BinlogScan(each),
+    replay: replayUnder([]),
+    appliedIn: async (directory) => parsePosition((await appliedIn(directory)).join(',')),
+  },
 };

@@ -10,6 +10,7 @@ import { runConfined } from '../confined.ts';
 import { notStopped, writeForServer } from '../own-server.ts';
 import { settingsFile } from '../server-settings.ts';
 import { type MariadbPrograms, mariadbPrograms } from './programs.ts';
+import { appliedIn } from './recover.ts';
 
 const gtid = /^\d+-\d+-\d+$/;
 
@@ -49,9 +50,18 @@ export const stateAt = ({ before, after }: SourceStates, position: string): stri
   return [...servers.values(), ...newest].join(',');
 };
 
+/** In each domain, the later of the two. */
+const furthest = (position: string, applied: readonly string[]): string => {
+  const domains = Map.groupBy([...partsOf(position), ...applied], domainOf);
+  return [...domains.values()]
+    .map((parts) => parts.reduce((one, other) => (numberOf(other) > numberOf(one) ? other : one)))
+    .join(',');
+};
+
 export interface PositionInput extends SourceStates {
   /** Prepared data that no server uses yet. The server runs as its owner. */
   readonly directory: string;
+  /** The data's own record overrides it where that is further. */
   readonly position: string;
   /** Statements to run first. They leave no trace in a binary log. */
   readonly first?: readonly string[];
@@ -69,7 +79,8 @@ const isSame = (a: string, b: string): boolean =>
  * failed statement it skips the rest, and runs until it is stopped. Success is judged by the position that it reports.
  */
 export const setPosition = async (input: PositionInput): Promise<void> => {
-  const { directory, position, signal } = input;
+  const { directory, signal } = input;
+  const position = furthest(input.position, await appliedIn(directory));
   const { server } = input.programs ?? mariadbPrograms;
   const state = stateAt(input, position);
   const [statements, answer] = [join(directory, 'position.sql'), join(directory, 'position.txt')];

@@ -5,7 +5,7 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
-import { readFile, rm, stat } from '../../../../host/files/guarded.ts';
+import { readFile, rm } from '../../../../host/files/guarded.ts';
 import { OperatorError } from '../../../../model/errors.ts';
 import { runConfined, unpackConfined } from '../confined.ts';
 import { adoptSettings, type ServerSettings, settingsFile } from '../server-settings.ts';
@@ -46,7 +46,7 @@ export const unpackMariadb = async (
   return position;
 };
 
-/** Prepares the unpacked files, for `recoverMariadb` or an upgrade. */
+/** Prepares the unpacked files, for an upgrade or `recoverMariadb`. */
 export const prepareMariadb = async (
   directory: string,
   recorded: ServerSettings | undefined,
@@ -65,31 +65,6 @@ export const prepareMariadb = async (
     `--plugin-dir=${pluginDirectory}`,
   ];
   await runConfined(directory, [...argv, `--tmpdir=${directory}`], signal);
-};
-
-/**
- * A parallel applier prepares transactions before it is their turn to commit. A backup has them in that state, and not within its
- * position, and no server starts on it without the binary log that would decide them. An application's XA transactions stay prepared.
- */
-export const rollBackUnlogged = '--tc-heuristic-recover=ROLLBACK';
-
-/** Runs a server once on prepared files. It exits by itself, because it has no input. */
-export const recoverMariadb = async (
-  directory: string,
-  signal: AbortSignal,
-  { server }: MariadbPrograms = mariadbPrograms,
-): Promise<void> => {
-  const argv = [
-    server,
-    `--defaults-file=${join(directory, settingsFile)}`,
-    ...((await stat(directory)).uid === 0 ? ['--user=root'] : []),
-    `--datadir=${directory}`,
-    `--tmpdir=${directory}`,
-    '--bootstrap',
-    '--skip-log-bin',
-    rollBackUnlogged,
-  ];
-  await runConfined(directory, argv, signal);
 };
 
 /** Removes the files that only the backup tools need. */

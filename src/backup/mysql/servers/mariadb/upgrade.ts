@@ -7,7 +7,7 @@ import { OperatorError } from '../../../../model/errors.ts';
 import { checkTables } from '../check-tables.ts';
 import { confinedTo } from '../confined.ts';
 import { upgradeWith } from '../upgrade.ts';
-import { rollBackUnlogged } from './restore.ts';
+import { rollBackUnlogged } from './recover.ts';
 import { startScratch } from './scratch-server.ts';
 
 const failed = (why: string): OperatorError => new OperatorError('failed', why, 'use another backup');

@@ -61,6 +61,21 @@ it('is not cut at a position that its domains have passed in another order', () 
   expect(cutAfter('0-1-2,7-1-1')).toThrow('in another order');
 });
 
+it("is replayed from what the data has, where the backup's position is short of that", () => {
+  const head = [magic, listOf('0-1-4')];
+  const [fifth, sixth, seventh] = [transaction('0-1-5', 1), transaction('0-1-6', 1), transaction('0-1-7', 1)];
+  const cutThrough = (through: string) => {
+    const [after, applied, upTo] = ['0-1-4', '0-1-6', '0-1-7'].map(parsePoint);
+    const step = { log: { before: after }, after, upTo } as Step;
+    const { cut, each } = cutter(step, Number.POSITIVE_INFINITY, through, applied);
+    new BinlogScan(each).feed(Buffer.concat([...head, fifth, sixth, seventh]));
+    return [cut.from, cut.last?.number];
+  };
+  expect(cutThrough('0-1-7')).toEqual([Buffer.concat([...head, fifth, sixth]).length, 7]);
+  expect(cutThrough('0-1-6')).toEqual([undefined, 6]);
+  expect(() => cutThrough('0-1-5')).toThrow('the backup already has 0-1-6');
+});
+
 it('is refused if it cannot be read', () => {
   const read =
     (...events: readonly Buffer[]) =>
