@@ -73,6 +73,8 @@ export interface CutoverReport {
     readonly followsBack: boolean;
     /** The statements that open the closed side without the other. */
     readonly reopening: readonly string[];
+    /** What then keeps a side that returns from writing into it. */
+    readonly unlinking: readonly { readonly database: string; readonly statement: string }[];
   };
 }
 
@@ -142,7 +144,7 @@ const sentences = {
     refused: 'The cluster stays writable:',
   },
   detach: {
-    done: 'Neither side follows the other any more. The closed side stays closed.',
+    done: 'Neither side follows the other any more. A side that is closed stays so.',
     planned: 'Replication would end for good, and its slots and publications would be dropped.',
     unchanged: 'Neither side follows the other.',
     refused: 'Replication goes on:',
@@ -151,10 +153,13 @@ const sentences = {
 
 const handedOverLines = (
   { action }: CutoverReport,
-  { pauseMs, followsBack, reopening }: NonNullable<CutoverReport['logical']>,
+  { pauseMs, followsBack, reopening, unlinking }: NonNullable<CutoverReport['logical']>,
 ): readonly string[] => {
   const pause = `Writes stopped for at most ${(pauseMs / 1_000).toFixed(1)} s.`;
-  if (action === 'demote') return [`The source is writable again, and this cluster follows it. ${pause}`];
+  if (action === 'demote')
+    return [
+      `The source is writable again, and this cluster follows it. ${pause} Point the clients at the source.`,
+    ];
   return [
     `The cluster is writable, and the source is closed. ${pause} Point the clients at the cluster.`,
     ...(followsBack
@@ -164,6 +169,10 @@ const handedOverLines = (
       : []),
     'Should this cluster be lost, these statements open the source:',
     ...['BEGIN READ WRITE', ...reopening, 'COMMIT'].map((statement) => `  ${printable(statement)};`),
+    ...unlinking.map(({ database, statement }) =>
+      printable(`Then, in its database ${database}: ${statement};`),
+    ),
+    `Before clients write there, advance its sequences: see "If the cluster is lost" in ${docPage('postgresql/source')}.`,
   ];
 };
 

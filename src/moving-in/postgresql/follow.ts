@@ -125,7 +125,7 @@ export const statusOf = (
   while (positions[0] !== undefined && positions[0].flushed <= confirmed) positions.shift();
   const changed = ({ name, because }: Difference): Objection => ({
     because: `${name}: ${because}`,
-    remedy: `make the same change on ${direction.to.name}, after SET default_transaction_read_only = off; or name it in source.accept`,
+    remedy: `make the same change on ${direction.to.name}, after BEGIN READ WRITE and SET ROLE to its owner; or name it in source.accept`,
   });
   return {
     direction: direction.to === move.own ? 'in' : 'back',

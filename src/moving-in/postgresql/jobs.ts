@@ -10,6 +10,7 @@ import type { Comparison, CutoverReport, Difference } from '../report.ts';
 import { materializedViews, refresh } from './carry.ts';
 import { databasesOf, readClosure } from './closure.ts';
 import { compareRows, otherDifferences } from './compare.ts';
+import { type ColumnDigests, changedColumns, readColumnDigests } from './compared-columns.ts';
 import { detach, openAlone } from './detach.ts';
 import { asDifference } from './differences.ts';
 import { copyingText, type Survey, survey } from './follow.ts';
@@ -18,11 +19,16 @@ import { leftBehind, usersToCome } from './left-behind.ts';
 import { readSubscription, tablesOf } from './link.ts';
 import { settingDifferences } from './preflight.ts';
 import { copyPasswords, passwordDifferences } from './roles.ts';
-import { inDatabase, type Move, onServer, withPair, withPairs } from './side.ts';
+import { inDatabase, linkName, type Move, onServer, withPair, withPairs } from './side.ts';
 import { extensionRows } from './unmovable.ts';
 import { endHandOver, findDirection, lock } from './upkeep.ts';
 
 export type Outcome = Omit<CutoverReport, 'schema' | 'action'>;
+
+/** What `--check` leaves for a later cutover. Release 0.4.0 has noted no columns. */
+export interface ComparedRows extends Comparison {
+  readonly columns?: ColumnDigests;
+}
 
 const unready = (found: Survey): readonly Objection[] => [
   ...found.stopped,
@@ -97,7 +103,7 @@ const judged = ({ accepted }: Move, rows: Comparison, current: Current): Compari
 export const check = async (
   move: Move,
   own: PostgresSession,
-): Promise<Outcome & { readonly rows?: Comparison }> => {
+): Promise<Outcome & { readonly rows?: ComparedRows }> => {
   const found = await settledSurvey(move, own);
   const current = await currentDifferences(move, own, found);
   const rows = { at: new Date().toISOString(), tables: 0, differences: [] as Difference[] };
@@ -110,6 +116,7 @@ export const check = async (
       }),
     };
   await own.ask('SELECT pg_advisory_unlock_all()');
+  const columns = await readColumnDigests(move, found.direction);
   for (const database of found.direction.databases) {
     // A view that cannot be refreshed would otherwise stop only the cutover itself.
     await withPair(move, found.direction, database, async ({ from, to }) =>
@@ -121,14 +128,14 @@ export const check = async (
     rows.tables += tables;
     rows.differences.push(...differences);
   }
-  return { result: 'done', comparison: judged(move, rows, current), rows };
+  return { result: 'done', comparison: judged(move, rows, current), rows: { ...rows, columns } };
 };
 
 export interface Request {
   readonly goes: boolean;
   readonly waitMs: number;
   /** The last comparison of the rows. */
-  readonly rows: Comparison | undefined;
+  readonly rows: ComparedRows | undefined;
   readonly skipsCheck: boolean;
 }
 
@@ -138,8 +145,17 @@ const attempt = async (handOver: HandOver, own: PostgresSession, request: Reques
   const { move, pairs } = handOver;
   const stamps = await stampsOf(pairs);
   const found = await settledSurvey(move, own);
-  const { rows = { at: new Date().toISOString(), tables: 0, differences: [] } } = request;
-  const comparison = judged(move, rows, await currentDifferences(move, own, found));
+  const { columns, ...rows }: ComparedRows = request.rows ?? {
+    at: new Date().toISOString(),
+    tables: 0,
+    differences: [],
+  };
+  const outdated = columns ? changedColumns(columns, await readColumnDigests(move, found.direction)) : [];
+  const comparison = judged(
+    move,
+    { ...rows, differences: [...rows.differences, ...outdated] },
+    await currentDifferences(move, own, found),
+  );
   const { writers, objections } = await rehearse(handOver);
   const isCompared = request.rows !== undefined || found.direction.from === move.own;
   const reasons = [
@@ -154,11 +170,16 @@ const attempt = async (handOver: HandOver, own: PostgresSession, request: Reques
   if (reasons.length > 0) return { result: 'refused', reasons, ...about };
   if (!request.goes) return { result: 'planned', ...about };
   const { position, pauseMs, reopening } = await handOverWrites(handOver, stamps, request.waitMs + catchUpMs);
+  const followsBack = hasWayBack(handOver);
+  const unlinking = (followsBack ? pairs : []).map(({ database }) => ({
+    database,
+    statement: `ALTER SUBSCRIPTION ${linkName(move, database)} DISABLE`,
+  }));
   return {
     result: 'done',
     ...about,
     position,
-    logical: { pauseMs, reopening, followsBack: hasWayBack(handOver) },
+    logical: { pauseMs, reopening, unlinking, followsBack },
   };
 };
 

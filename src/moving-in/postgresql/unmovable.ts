@@ -65,7 +65,7 @@ export const extensionRows = async (session: PostgresSession): Promise<readonly 
 };
 
 const withoutEquality = async (session: PostgresSession): Promise<readonly Obstacle[]> => {
-  const keyless = `SELECT name FROM ${relations} WHERE relkind = 'r' AND relreplident = 'f'
+  const keyless = `SELECT name FROM ${relations} WHERE relkind = 'r' AND relpersistence = 'p' AND (relreplident = 'f' OR NOT ${hasKey})
     AND NOT EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisprimary AND indimmediate)`;
   const found: Obstacle[] = [];
   for (const name of await column(session, keyless)) {
@@ -84,12 +84,17 @@ const withoutEquality = async (session: PostgresSession): Promise<readonly Obsta
 };
 
 /** It reads only catalogs, so every pass can ask. `newest`: the later major version of the two sides. */
-export const unreplicable = async (session: PostgresSession, newest: number): Promise<readonly Obstacle[]> =>
-  named(session, [
-    ...(await unpublishable(session, newest)),
-    ...(await session.ask<Obstacle>(uncopiableQuery(newest))),
-    ...(await withoutEquality(session)),
-  ]);
+export const unreplicable = async (
+  session: PostgresSession,
+  newest: number,
+): Promise<readonly Obstacle[]> => {
+  // REPLICA IDENTITY FULL would not help these, so it is not advised.
+  const needKey = await withoutEquality(session);
+  const others = (await unpublishable(session, newest)).filter(
+    ({ name }) => !needKey.some((one) => one.name === name),
+  );
+  return named(session, [...others, ...(await session.ask<Obstacle>(uncopiableQuery(newest))), ...needKey]);
+};
 
 /** All of the session's database that cannot be replicated. */
 export const unmovable = async (session: PostgresSession, newest: number): Promise<readonly Obstacle[]> => [
