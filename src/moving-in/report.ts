@@ -37,6 +37,12 @@ export interface Comparison {
   readonly warnings?: readonly Difference[];
 }
 
+/**
+ * The former source has none of the agent's tables and accounts, and would stop at a change of one. A filter on the grant tables
+ * skips all statements about accounts.
+ */
+export const ignoredTables = ['hostkeel.%', 'mysql.%'];
+
 export interface WayBack {
   readonly statements: readonly string[];
   readonly rds: readonly string[];
@@ -125,7 +131,7 @@ const wayBackLines = ({ wayBack, givenUp }: CutoverReport): readonly string[] =>
   return [
     "To replicate back, run on the former source, with the password of the secret's key source:",
     ...wayBack.statements.map((statement) => `  ${statement};`),
-    `On RDS, set replicate-wild-ignore-table to hostkeel.% instead, and run (${docPage('mysql/source')}):`,
+    `On RDS, set replicate-wild-ignore-table to ${ignoredTables.join()} instead, and run (${docPage('mysql/source')}):`,
     ...wayBack.rds.map((statement) => `  ${statement};`),
   ];
 };

@@ -2,7 +2,7 @@
 import type { DialectName } from '../../backup/mysql/full/manifest.ts';
 import { isBefore } from '../../lib/version.ts';
 import { encodeText } from '../../model/secret.ts';
-import type { WayBack } from '../report.ts';
+import { ignoredTables, type WayBack } from '../report.ts';
 
 interface Primary {
   readonly dialect: DialectName;
@@ -17,7 +17,7 @@ interface Primary {
   readonly isAurora: boolean;
 }
 
-/** The former source has none of the agent's tables. The account of the key `source` was copied with the others. */
+/** The account of the key `source` was copied with the others. */
 export const wayBackTo = (primary: Primary): WayBack => {
   const { dialect, address, port, username, offersTls, position, version, isAurora } = primary;
   const [user, tls] = [`'${encodeText(username, 'sql')}'`, offersTls || dialect === 'mysql' ? 1 : 0];
@@ -42,7 +42,7 @@ export const wayBackTo = (primary: Primary): WayBack => {
   return dialect === 'mariadb'
     ? {
         statements: [
-          "SET GLOBAL replicate_wild_ignore_table = 'hostkeel.%'",
+          `SET GLOBAL replicate_wild_ignore_table = '${ignoredTables.join()}'`,
           `SET GLOBAL gtid_slave_pos = '${position}'`,
           `CHANGE MASTER TO ${login('MASTER')}, MASTER_USE_GTID=slave_pos`,
           'START SLAVE',
@@ -52,7 +52,7 @@ export const wayBackTo = (primary: Primary): WayBack => {
     : {
         statements: [
           `CHANGE REPLICATION SOURCE TO ${login('SOURCE')}, SOURCE_AUTO_POSITION=1`,
-          "CHANGE REPLICATION FILTER REPLICATE_WILD_IGNORE_TABLE = ('hostkeel.%')",
+          `CHANGE REPLICATION FILTER REPLICATE_WILD_IGNORE_TABLE = ('${ignoredTables.join("', '")}')`,
           'START REPLICA',
         ],
         rds:

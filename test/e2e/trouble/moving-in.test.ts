@@ -186,6 +186,8 @@ describe.each<ServerName>(['mariadb', 'mysql'])('moving in from %s', (server) =>
     expect(printed).toContain('The cluster is writable.');
     const statements = printed.split('\n').filter((line) => /^ {2}(?!CALL)/.test(line));
     await sql(plain, statements.join('').replace("'PASSWORD'", JSON.stringify(sourceLogin.password)));
+    // As the agent's grants and a rotation of its keys, this names an account that the former source lacks.
+    await sql(primary, 'ALTER USER replication PASSWORD EXPIRE NEVER');
     await untilFollowed(ledger, [plain, ...cluster.hosts]);
     const notes = await ledger.stop();
     for (const some of [earlier, notes])
