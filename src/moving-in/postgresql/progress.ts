@@ -3,7 +3,7 @@ import type { PostgresSession } from '../../host/sql/postgres-session.ts';
 import { showProgress, showSize } from '../../lib/quantity.ts';
 import { textArray } from './closure.ts';
 import { publishedOn } from './link.ts';
-import type { Move, Pair } from './side.ts';
+import { column, type Move, type Pair } from './side.ts';
 
 export interface Copied {
   readonly bytes: number;
@@ -31,9 +31,11 @@ export const measureCopy = async (
     `SELECT relid::regclass AS name, tuples_processed AS rows, bytes_processed AS bytes FROM pg_stat_progress_copy
       WHERE datname = current_database()`,
   );
+  // Such a table has all its rows, and is catching up with the changes since.
+  const filled = await column(to, "SELECT srrelid::regclass FROM pg_subscription_rel WHERE srsubstate = 'f'");
   const open = new Set(copying);
   const copiedOf = ({ name, bytes, rows }: Size): number => {
-    if (!open.has(`${database}.${name}`)) return Number(bytes);
+    if (!open.has(`${database}.${name}`) || filled.includes(name)) return Number(bytes);
     const copy = running.find((one) => one.name === name);
     if (copy === undefined) return 0;
     return Math.min(
@@ -54,8 +56,8 @@ export interface CopyStart {
   readonly agoMs: number;
 }
 
-/** The time left needs a rate, and so some progress since `start`. */
+/** The time left needs a rate, and so some progress since `start`. How long the catching up at the end takes is not known. */
 export const copiedText = (copied: Copied, start: CopyStart | undefined): string =>
-  start === undefined || copied.bytes <= start.bytes
+  start === undefined || copied.bytes <= start.bytes || copied.bytes >= copied.total
     ? `${showSize(copied.bytes)} of ${showSize(copied.total)}`
     : showProgress(copied, (start.agoMs * copied.bytes) / (copied.bytes - start.bytes));
