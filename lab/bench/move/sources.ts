@@ -131,4 +131,4 @@ const postgresql: Source = {
   cutOver: (primary) => cutover(primary, 0, '--wait', '1m', '--yes'),
 };
 
-export const sources: readonly Source[] = [mariadb, postgresql];
+export const sources: readonly Source[] = [postgresql, mariadb];

@@ -5,8 +5,8 @@ import type { Part } from '../part.ts';
 import { threads } from '../size/sysbench.ts';
 import { tableOf } from '../table.ts';
 
-const method = `\`npm run bench -- move --gb 5\` measures this section and the next, once each. \`move-mariadb\` and \`move-postgresql\` measure one.
-5 GB need 30 GB of the machine's disk. The source and the three members share the machine's processors and its disk.
+const method = `\`npm run bench -- move --gb 5\` measures one move for each server; \`move-postgresql\` and \`move-mariadb\` measure one. 5 GB need 40 GB of the
+machine's disk. The source, the three members and the clients share its processors and its disk, and saturate a small machine.
 
 - **The load** is sysbench's \`oltp_write_only\` on one table with rows of 1 KiB, at ${rate} transactions a second.
 - **The first copy** lasts from the boot of the blank members until all have a new row of the source.
@@ -33,7 +33,7 @@ const textOf = (moved: Moved): string => {
 export const moves: readonly Part[] = sources.map((source) => ({
   name: `move-${source.name}`,
   title: `Moving in: ${source.title}`,
-  about: source === sources[0] ? method : 'Measured as [MariaDB](#moving-in-mariadb) is.',
+  about: source === sources[0] ? method : 'Measured as [PostgreSQL](#moving-in-postgresql) is.',
   here: async ({ gigabytes }) => [
     { text: textOf(await measureMove(source, Math.max(...gigabytes))), budgets: [] },
   ],

@@ -78,9 +78,10 @@ const rowDifference = async (
   pair: Pair,
   locker: PostgresSession,
   table: string,
+  patienceMs: number,
   attempt = 1,
 ): Promise<Omit<Difference, 'name'> | undefined> => {
-  if (!(await catchesUp(move, pair, 60_000)))
+  if (!(await catchesUp(move, pair, patienceMs)))
     throw new OperatorError(
       'tempfail',
       'the standby is more than a minute behind',
@@ -89,7 +90,7 @@ const rowDifference = async (
   const failure = await takeSnapshots(move, pair, locker, table);
   if (failure !== undefined)
     return attempt < attempts
-      ? rowDifference(move, pair, locker, table, attempt + 1)
+      ? rowDifference(move, pair, locker, table, patienceMs, attempt + 1)
       : { kind: 'unknown', because: `it was not compared: ${failure}` };
   const columnsOn = (session: PostgresSession) =>
     column(
@@ -120,10 +121,13 @@ export const compareRows = (move: Move, direction: Direction, pair: Pair) =>
     const present = new Set(await tablesOf(pair.to));
     const tables = (await publishedOn(move, pair.from)).filter((table) => present.has(table));
     const differences: Difference[] = [];
+    const began = performance.now();
     for (const [at, table] of tables.entries()) {
       const name = `${pair.database}.${table}`;
       move.doing(`comparing ${name} (${at + 1} of ${tables.length})`);
-      const found = await rowDifference(move, pair, locker, table);
+      // Reading a large table slows the standby down, which then needs time to catch up.
+      const patienceMs = 60_000 + 2 * (performance.now() - began);
+      const found = await rowDifference(move, pair, locker, table, patienceMs);
       if (found !== undefined) differences.push({ name, ...found });
     }
     return { tables: tables.length, differences };
