@@ -56,7 +56,7 @@ const firstCopy = async (hosts: readonly Host[], ledger: Ledger, patienceMs: num
   const follows = async (): Promise<boolean> => {
     said = '';
     for (const host of hosts) said += (await agent(host, 'status')).stdout.replaceAll(/\s+/g, ' ');
-    const [text] = /[\d.]+ \w+ of [\d.]+ \w+, [\w .]+? left/.exec(said) ?? [];
+    const [text] = /[\d.]+ \w+ of [\d.]+ \w+, [\w .,/]+? left/.exec(said) ?? [];
     if (text !== undefined) progress.push({ seconds: secondsSince(start), text });
     console.error(`${secondsSince(start).toFixed(0)} s: ${text ?? said.slice(0, 1_500)}`);
     return said.includes(`follows ${sourceAddress}`);
