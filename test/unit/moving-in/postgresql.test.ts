@@ -50,6 +50,7 @@ it('is degraded while a table is copied, however current the others are', () => 
 it('gives the time left by the rate since it first saw the copy', () => {
   const copied = { bytes: 3 * 2 ** 30, total: 5 * 2 ** 30 };
   expect(copiedText(copied, undefined)).toBe('3 GiB of 5 GiB');
+  expect(copiedText({ ...copied, bytes: copied.total }, { bytes: 0, agoMs: 60_000 })).toBe('5 GiB of 5 GiB');
   expect(copiedText(copied, { bytes: 2 * 2 ** 30, agoMs: 60_000 })).toBe('3 GiB of 5 GiB, 2m left');
 });
 
