@@ -258,7 +258,9 @@ main() {
   # commands are short-lived, and get a larger heap to avoid collections. Flags that change how V8 compiles would
   # make Node recompile its own modules at each start.
   local memory=(--min-semi-space-size=16)
-  case $1 in run | up | backup | restore | remote | upgrade-step | first-backup) memory=(--max-semi-space-size=1) ;; esac
+  case $1 in up | backup | restore | remote | upgrade-step | first-backup) memory=(--max-semi-space-size=1) ;; esac
+  # While clients wait for a new primary, an eighth of the daemon's time would go to collections.
+  [[ $1 != run ]] || memory=(--max-semi-space-size=4)
   # Upload buffers count as heap growth. With V8's default, each one would cause a full collection.
   [[ "$1 $2" != 'backup now' && $1 != upgrade-step && $1 != first-backup ]] || memory+=(--heap-growing-percent=100)
   [[ $1 != fleet ]] || memory=(--max-semi-space-size=1 --heap-growing-percent=20 --no-opt --no-maglev) # It waits for AWS: size counts more than speed.

@@ -1,9 +1,11 @@
 /** Holds the current configuration and the objects built from it. A reload replaces all of them, or none if it fails. */
+
 import type { SourceFile } from '../config/source.ts';
 import type { Cycle } from '../engine/cycle/cycle.ts';
-import type { Progress } from '../engine/cycle/cycle-deps.ts';
 import type { Governor } from '../engine/cycle/governor.ts';
 import type { Snapshot } from '../engine/cycle/snapshot.ts';
+import type { Collector } from '../engine/facts/collect.ts';
+import type { Progress } from '../engine/pass-deps.ts';
 import type { BoundService } from '../engine/profile/bind.ts';
 import type { AgentConfig } from '../model/config.ts';
 import type { Facts } from '../model/facts.ts';
@@ -23,7 +25,7 @@ export interface Assembled {
   readonly services: readonly BoundService[];
   readonly governor: Governor;
   readonly cycle: Cycle;
-  readonly collector: { readonly latest: FirstFacts };
+  readonly collector: { readonly latest: FirstFacts } & Partial<Pick<Collector, 'record' | 'memory'>>;
   readonly ports?: { readonly store: (incarnation: string) => Pick<RoleStore, 'get'> };
 }
 
@@ -67,8 +69,8 @@ export interface RunningAgent {
   readonly latest: FirstFacts | undefined;
   /** The status sent to peers: `status`, or what is known so far until the first pass ends. */
   readonly peerStatus: PeerStatus | undefined;
-  /** Runs one cycle. `hooked`: a failover hook ran since the last cycle. */
-  run(signal: AbortSignal, progress?: Progress, hooked?: boolean, selection?: Selection): Promise<Snapshot>;
+  /** Runs one cycle. */
+  run(signal: AbortSignal, progress?: Progress, selection?: Selection): Promise<Snapshot>;
   /** Plans what a cycle would do now. Waits for a running cycle to end first. */
   plan(signal: AbortSignal): Promise<Plan>;
   /** Loads the configuration again. If it is invalid, rejects and keeps the current one. */
@@ -169,16 +171,9 @@ export class Agent<L extends Loaded, A extends Assembled> implements RunningAgen
     return this.#deps.assemble(loaded, see, signal, this.#assembled);
   }
 
-  async run(
-    signal: AbortSignal,
-    progress?: Progress,
-    hooked = false,
-    selection?: Selection,
-  ): Promise<Snapshot> {
+  async run(signal: AbortSignal, progress?: Progress, selection?: Selection): Promise<Snapshot> {
     this.#planning.abort();
-    return this.#serialized(async () =>
-      (await this.assembly(signal)).cycle.run(signal, progress, hooked, selection),
-    );
+    return this.#serialized(async () => (await this.assembly(signal)).cycle.run(signal, progress, selection));
   }
 
   /** A plan that a cycle interrupts starts again after that cycle. */

@@ -2,6 +2,7 @@
  * Measures the backlog of this host's replica. On the primary it delays commits as the option `max_backlog` asks, and on any other
  * server it removes a delay that an agent has left. It runs beside the cycles, which are too far apart, and saves nothing.
  */
+
 import type { ServicePorts } from '../engine/profile/profile.ts';
 import { decideThrottle, type Throttle, unthrottled } from '../failover/backlog/decide.ts';
 import { estimateOf, type Sample, withSample } from '../failover/backlog/estimate.ts';
@@ -12,21 +13,20 @@ import type { Clock } from '../host/clock/port.ts';
 import type { Row } from '../host/sql/port.ts';
 import { messageOf } from '../lib/message.ts';
 import { repeat } from '../lib/poll.ts';
-import type { AgentConfig } from '../model/config.ts';
 import type { Facts } from '../model/facts.ts';
 import type { FlowControl } from '../model/flow-control.ts';
 import type { Log } from '../model/log.ts';
-import { lastKnown } from '../model/reading.ts';
+import type { PeerAnswer } from '../model/peer.ts';
 import type { ServiceReports } from '../model/report.ts';
-import type { Peers } from '../providers/peers/port.ts';
 import type { RunningAgent } from './agent.ts';
 
 export interface BacklogWatchDeps {
   readonly clock: Clock;
   readonly log: Log;
-  readonly agent: Pick<RunningAgent, 'config' | 'facts' | 'status' | 'assembled'>;
+  readonly agent: Pick<RunningAgent, 'facts' | 'status' | 'assembled'>;
   readonly service: Pick<ServicePorts, 'files' | 'sql'>;
-  readonly peers: (config: AgentConfig) => Peers;
+  /** The newest answer of each peer. */
+  readonly answers: () => readonly PeerAnswer[];
 }
 
 interface Server {
@@ -39,7 +39,6 @@ interface Server {
 const everyMs = 1_000;
 /** The time between two readings of a replica without a backlog and without `max_backlog`, ms. */
 const calmMs = 5_000;
-const peersMs = 700;
 const queryMs = 2_000;
 
 export class BacklogWatch {
@@ -84,7 +83,7 @@ export class BacklogWatch {
       this.#server = server;
       if (server === undefined) return;
       await this.#measure(server, signal);
-      this.#throttle = await this.#decide(server, signal).catch(() => unthrottled);
+      this.#throttle = this.#decide(server);
       this.#delayedFor = this.#throttle.pacer?.instance ?? this.#delayedFor;
       await this.#delay(server.control, this.#throttle.delayMs, signal);
     } catch (error) {
@@ -129,20 +128,12 @@ export class BacklogWatch {
     this.#notBefore = !progress?.left && control.limitSeconds === undefined ? mono + calmMs : 0;
   }
 
-  async #decide({ service, control, facts, isWritable }: Server, signal: AbortSignal): Promise<Throttle> {
-    const { agent, peers } = this.#deps;
+  #decide({ service, control, facts, isWritable }: Server): Throttle {
+    const { agent, answers } = this.#deps;
     const { limitSeconds, delay } = control;
     const own = agent.status;
-    const key = lastKnown(facts.secrets)?.value;
-    if (limitSeconds === undefined || !isWritable || !own || own.paused || !key) return unthrottled;
-    const others = facts.peers.map(({ instance, address }) => ({ instance, address }));
-    const answers = await peers(agent.config).ask(
-      others,
-      key,
-      { wake: false },
-      { signal, deadlineMs: peersMs },
-    );
-    const statuses = statusesOf({ facts: { ...facts, peers: answers }, own });
+    if (limitSeconds === undefined || !isWritable || !own || own.paused) return unthrottled;
+    const statuses = statusesOf({ facts: { ...facts, peers: answers() }, own });
     const backlogs = successorBacklogs({ facts, statuses, service });
     return decideThrottle({ limitSeconds, mostMs: delay.mostMs, backlogs }, this.#throttle);
   }

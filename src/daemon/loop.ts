@@ -1,19 +1,15 @@
-/** The daemon's loop: journal the hook events, run a cycle, log one sentence if something changed, wait. */
+/** The loop of the daemon's cycles: journal the hook events, run a cycle, log one sentence if something changed, wait. */
 
-import type { Progress, RolePassHooks } from '../engine/cycle/cycle-deps.ts';
 import { selectionWake } from '../engine/cycle/selection-queue.ts';
-import { isConverged, type Snapshot, type StatusBoard } from '../engine/cycle/snapshot.ts';
-import { urgentCycleMs } from '../engine/cycle/urgency.ts';
-import type { JournaledEvent } from '../failover/hooks/inbox/journal.ts';
-import type { InboxWatch } from '../failover/hooks/inbox/watch.ts';
+import type { Snapshot, StatusBoard } from '../engine/cycle/snapshot.ts';
+import type { Progress } from '../engine/pass-deps.ts';
 import type { Clock } from '../host/clock/port.ts';
 import { jittered, type Wakeups } from '../host/clock/wakeups.ts';
-import { messageOf } from '../lib/message.ts';
 import type { AgentConfig } from '../model/config.ts';
-import { OperatorError } from '../model/errors.ts';
 import type { Log } from '../model/log.ts';
-import { type Outcome, urgentRestarts } from '../model/plan.ts';
+import { duesIn, type Outcome, urgentRestarts } from '../model/plan.ts';
 import type { RunningAgent } from './agent.ts';
+import { explain } from './explain.ts';
 import type { Supervision } from './systemd/notify.ts';
 
 export interface LoopDeps {
@@ -22,24 +18,19 @@ export interface LoopDeps {
   readonly board: StatusBoard;
   readonly wakeups: Wakeups;
   readonly supervision: Supervision;
-  readonly inbox: InboxWatch;
   readonly random: () => number;
   readonly sentence: (outcome: Outcome) => string;
   /** The current configuration and its cycle. A reload replaces both. */
   readonly present: () => { readonly config: AgentConfig; readonly cycle: Pick<RunningAgent, 'run'> };
-  readonly journal: () => Promise<readonly JournaledEvent[]>;
+  /** Journals the hook events. Never rejects. */
+  readonly takeHooks: () => Promise<void>;
   /** Called after each cycle, to update what the host maintains outside its plan. */
   readonly ended: (snapshot: Snapshot) => Promise<void>;
 }
 
-const explain = (error: unknown): { readonly message: string; readonly fields: object } => {
-  if (error instanceof OperatorError) return { message: error.message, fields: { remedy: error.remedy } };
-  return { message: messageOf(error), fields: { err: error } };
-};
-
 /** How soon the next cycle follows. */
 interface Next {
-  readonly pace: 'rest' | 'forming' | 'urgent';
+  readonly pace: 'rest' | 'forming';
   /** When a wait may be over, monotonic ms. No other host's clock is involved, so the loop wakes exactly then. */
   readonly due?: number;
 }
@@ -48,12 +39,12 @@ interface Next {
 const overdueMs = 250;
 
 const nextOf = ({ urgent, converged, plan, facts }: Snapshot): Next => {
-  const dues = plan.stages.flatMap(({ stop }) =>
-    stop?.kind === 'wait' && stop.due !== undefined && stop.due > facts.at.mono ? [stop.due] : [],
-  );
+  const dues = duesIn(plan, facts.at.mono);
   const due = dues.length === 0 ? {} : { due: Math.min(...dues) };
-  if (urgent) return { pace: 'urgent', ...due };
-  return { pace: converged && urgentRestarts(plan.stages).length === 0 ? 'rest' : 'forming', ...due };
+  return {
+    pace: converged && !urgent && urgentRestarts(plan.stages).length === 0 ? 'rest' : 'forming',
+    ...due,
+  };
 };
 
 export class Loop {
@@ -69,13 +60,8 @@ export class Loop {
     while (!signal.aborted) {
       const { pace, due = Number.POSITIVE_INFINITY } = await this.#runCycle(signal);
       const { timing } = present().config;
-      const pauses: { readonly [pace in Next['pace']]: number } = {
-        rest: timing.cycleMs,
-        forming: timing.formingCycleMs,
-        urgent: Math.min(urgentCycleMs, timing.formingCycleMs),
-      };
       const untilDue = due - clock.now().mono;
-      const pause = jittered(pauses[pace], random());
+      const pause = jittered(pace === 'rest' ? timing.cycleMs : timing.formingCycleMs, random());
       await this.#waitForNextCycle(Math.min(untilDue > 0 ? untilDue : overdueMs, pause), signal);
     }
   }
@@ -84,17 +70,16 @@ export class Loop {
   async #waitForNextCycle(ms: number, signal: AbortSignal): Promise<void> {
     const { clock, wakeups, board, present, log, sentence } = this.#deps;
     const until = clock.now().mono + ms;
-    const quietly = { doing: () => undefined, passed: () => undefined, beside: this.#rolePassHooks() };
     for (let left = ms; ; left = until - clock.now().mono) {
       const reasons = await wakeups.wait(left, signal);
       if (reasons.length > 0) log.debug({ reasons, at: clock.now().wall }, 'woken');
       if (!reasons.includes(selectionWake)) return;
-      const urgent = await board.chosen.serve(async (selection) => {
-        const snapshot = await present().cycle.run(signal, quietly, false, selection);
+      await board.chosen.serve(async (selection) => {
+        const snapshot = await present().cycle.run(signal, undefined, selection);
         log.info({ selection }, sentence(snapshot.outcome));
-        return snapshot;
+        return snapshot.outcome;
       });
-      if (urgent || reasons.length > 1 || clock.now().mono >= until) return;
+      if (reasons.length > 1 || clock.now().mono >= until) return;
     }
   }
 
@@ -103,9 +88,9 @@ export class Loop {
     const { supervision, board, sentence, present, clock } = this.#deps;
     const started = clock.now();
     supervision.turned();
-    const hooked = await this.#takeEvents();
+    await this.#deps.takeHooks();
     try {
-      const snapshot = await present().cycle.run(signal, this.#progress(), hooked);
+      const snapshot = await present().cycle.run(signal, this.#progress());
       board.post(snapshot);
       await this.#ended(snapshot);
       const summary = sentence(snapshot.outcome);
@@ -145,26 +130,6 @@ export class Loop {
         board.doing = sentence(outcome);
         supervision.status(board.doing);
       },
-      beside: this.#rolePassHooks(),
-    };
-  }
-
-  #rolePassHooks(): RolePassHooks {
-    const { wakeups, log, board } = this.#deps;
-    return {
-      woken: async (ms, signal) => {
-        await wakeups.overhear(ms, signal);
-        return !signal.aborted && this.#takeEvents();
-      },
-      passed: (outcome) => {
-        const steps = outcome.stages.flatMap(({ done }) => done);
-        const waits = outcome.stages.filter(({ result }) => result === 'waiting').map(({ reason }) => reason);
-        if (!isConverged(outcome)) board.unconverge();
-        if (outcome.changed) log.info({ steps, waits }, 'role change in progress');
-      },
-      overtook: () => wakeups.wake('slow work has ended'),
-      failed: (error) =>
-        log.error(explain(error).fields, `role pass failed during a slow cycle: ${explain(error).message}`),
     };
   }
 
@@ -178,25 +143,6 @@ export class Loop {
     for (const stage of snapshot.outcome.stages) {
       if (stage.result === 'failed')
         log.warn({ stage: stage.name, remedy: stage.remedy }, `${stage.name}: ${stage.reason}`);
-    }
-  }
-
-  /** Journals the hook events; returns whether there were any. On a full disk they stay in the inbox for the next turn. */
-  async #takeEvents(): Promise<boolean> {
-    const { inbox, journal, log } = this.#deps;
-    inbox.ensure();
-    try {
-      const events = await journal();
-      for (const event of events) {
-        log.info(
-          { id: event.id, values: event.values, invalid: event.invalid },
-          `failover hook: ${event.phase}`,
-        );
-      }
-      return events.length > 0;
-    } catch (error) {
-      log.error(explain(error).fields, `failover events stay in the inbox: ${explain(error).message}`);
-      return false;
     }
   }
 }

@@ -14,8 +14,6 @@ import type { Loop } from './loop.ts';
 import type { Notices } from './operations/notices.ts';
 import type { TerminationSwitchover } from './operations/switchover-on-termination.ts';
 import type { Upgrade } from './operations/upgrade.ts';
-import type { PrimaryWatchDeps } from './primary-watch.ts';
-import { watchPrimary } from './primary-watch.ts';
 import type { ReplicaWatchDeps } from './replica-watch.ts';
 import { watchReplicas } from './replica-watch.ts';
 import type { ConfigurationWatch } from './rollout/watch.ts';
@@ -26,13 +24,13 @@ type Loops = { readonly [name: string]: (signal: AbortSignal) => Promise<void> |
 
 export interface LoopParts
   extends DepartureDeps,
-    Pick<PrimaryWatchDeps, 'proofs'>,
     Pick<ServerWatchDeps, 'service'>,
-    Pick<ReplicaWatchDeps, 'peers' | 'serving'> {
+    Pick<ReplicaWatchDeps, 'answers' | 'serving'> {
   readonly log: Log;
   readonly agent: RunningAgent;
   readonly board: StatusBoard;
   readonly cycles: Loop;
+  readonly roles: (signal: AbortSignal) => Promise<void>;
   readonly guard: Guard;
   /** Learns who the host is, and binds its services. */
   readonly assemble?: (signal: AbortSignal) => Promise<unknown>;
@@ -85,7 +83,6 @@ export const runLoops = async (
       "an upgrade's switchover": (until) => upgrade.watch(board, until),
       notifications: (until) => alerts.run(until),
       events: (until) => parts.events.run(until),
-      "the primary's silence": (until) => watchPrimary(parts, until),
       "the replicas' state": (until) => watchReplicas(parts, until),
       "the server's state": (until) => watchServer(parts, until),
       "the server's disk": (until) => parts.disk.run(until),
@@ -105,7 +102,7 @@ export const runLoops = async (
         () => guard.renew(),
         () => undefined,
       );
-    await start({ cycles: (until) => cycles.run(until) }, signal);
+    await start({ roles: parts.roles, cycles: (until) => cycles.run(until) }, signal);
   } finally {
     stopping();
     afterCycles.abort();

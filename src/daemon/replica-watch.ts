@@ -11,16 +11,17 @@ import { successorLagSeconds } from '../failover/role/voters.ts';
 import type { Clock } from '../host/clock/port.ts';
 import type { Wakeups } from '../host/clock/wakeups.ts';
 import { repeat } from '../lib/poll.ts';
+import type { PeerAnswer } from '../model/peer.ts';
 import { lastKnown } from '../model/reading.ts';
 import { isFreshStatus } from '../model/report.ts';
 import type { RunningAgent } from './agent.ts';
 import type { OwnView } from './http/view-port.ts';
-import type { OlderAgentsDeps } from './status/older-agents.ts';
 
 export interface ReplicaWatchDeps {
   readonly clock: Clock;
-  readonly agent: Pick<RunningAgent, 'facts' | 'config'>;
-  readonly peers: OlderAgentsDeps['peers'];
+  readonly agent: Pick<RunningAgent, 'facts'>;
+  /** The newest answer of each peer. */
+  readonly answers: () => readonly PeerAnswer[];
   readonly serving: OwnView['serving'];
   readonly wakeups: Pick<Wakeups, 'wake'>;
 }
@@ -28,25 +29,20 @@ export interface ReplicaWatchDeps {
 const everyMs = 1_500;
 
 /** On a replica, its server's state; on the primary, which agents answer. Undefined unless this host votes in a lossless epoch. */
-const look = async (
-  { agent, peers, serving }: ReplicaWatchDeps,
-  signal: AbortSignal,
-): Promise<string | undefined> => {
+const look = async ({ agent, answers, serving }: ReplicaWatchDeps): Promise<string | undefined> => {
   const { facts } = agent;
   const record = facts && lastKnown(facts.roles)?.value;
   const opened = record && lastActivated(record);
   if (facts === undefined || record === undefined || opened?.lossless === undefined) return undefined;
   const self = lastKnown(facts.identity)?.value.instance;
-  const key = lastKnown(facts.secrets)?.value;
   const voters = newestVoters(record)?.members ?? [];
-  if (key === undefined || !voters.some(({ instance }) => instance === self)) return undefined;
+  if (!voters.some(({ instance }) => instance === self)) return undefined;
   if (opened.holder.instance !== self) {
     const { replica, receives, lagSeconds = 0 } = await serving();
     return [replica, receives, lagSeconds > successorLagSeconds, lagSeconds > inSyncLagSeconds].join();
   }
-  const others = voters.filter(({ instance }) => instance !== self);
-  const answers = await peers(agent.config).ask(others, key, { wake: false }, { signal, deadlineMs: 1_000 });
-  return answers
+  return answers()
+    .filter((peer) => voters.some(({ instance }) => instance === peer.instance))
     .map(
       ({ status }) =>
         status &&
@@ -59,7 +55,7 @@ const look = async (
 export const watchReplicas = async (deps: ReplicaWatchDeps, signal: AbortSignal): Promise<void> => {
   let before: string | undefined;
   await repeat({ everyMs, signal, clock: deps.clock }, async () => {
-    const now = await look(deps, signal).catch(() => before);
+    const now = await look(deps).catch(() => before);
     if (now !== undefined && before !== undefined && now !== before)
       deps.wakeups.wake("a replica's state has changed");
     before = now;

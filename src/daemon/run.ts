@@ -2,9 +2,10 @@
 
 import { join } from 'node:path';
 import { withNames } from '../cluster/members/names.ts';
-import type { OwnFacts } from '../engine/cycle/cycle-deps.ts';
 import { type Snapshot, StatusBoard } from '../engine/cycle/snapshot.ts';
+import type { OwnFacts } from '../engine/pass-deps.ts';
 import type { ServicePorts } from '../engine/profile/profile.ts';
+import type { RoleLoop } from '../engine/roles/loop.ts';
 import type { Guard, GuardDeps } from '../failover/guard/guard.ts';
 import type { ProberDeps } from '../failover/guard/write-probe.ts';
 import { epochsReport } from '../failover/history/epochs.ts';
@@ -19,6 +20,7 @@ import type { Paths } from '../model/config.ts';
 import { defaultTerms } from '../model/lease.ts';
 import type { Log } from '../model/log.ts';
 import type { Outcome } from '../model/plan.ts';
+import type { OwnNews } from '../providers/peers/news.ts';
 import { besideHealth } from '../status/reports/sentence.ts';
 import type { RunningAgent } from './agent.ts';
 import { Alerts } from './alerts/alerts.ts';
@@ -48,6 +50,7 @@ import { SwitchoverRequester } from './operations/switchover-requester.ts';
 import { unblockOf } from './operations/unblock.ts';
 import { Upgrade } from './operations/upgrade.ts';
 import { Reloads } from './reloads.ts';
+import { hookIntakeOf, roleHooksOf } from './roles.ts';
 import { ConfigurationWatch, type ConfigurationWatchDeps } from './rollout/watch.ts';
 import { DataSize } from './status/data-size.ts';
 import { ImageCheck, imageCheckFile } from './status/image.ts';
@@ -83,6 +86,8 @@ export interface DaemonDeps
   readonly notice: NoticesDeps['notice'];
   readonly keyOf: ViewDeps['keyOf'];
   readonly proofs: ViewDeps['proofs'];
+  readonly news: OwnNews;
+  readonly roleLoop: RoleLoop;
   readonly peers: OverviewReaderDeps['peers'];
   /** What is missing from the setup that fences this host's server after the agent exits. */
   readonly missingCloser: () => Promise<string | undefined>;
@@ -169,7 +174,7 @@ const checkFencingSetup = async (
 
 /** Builds the loop's callbacks: the log line of a cycle, and the work that follows it. */
 const loopDepsOf = (
-  { clock, log, agent, journal, sentence, missingCloser, ended }: DaemonDeps,
+  { clock, log, agent, sentence, missingCloser, ended }: DaemonDeps,
   board: StatusBoard,
   {
     alerts,
@@ -184,11 +189,10 @@ const loopDepsOf = (
     termination: TerminationSwitchover;
     maintenance: RestartSwitchover;
   },
-): Omit<LoopDeps, 'wakeups' | 'supervision' | 'inbox'> => ({
+): Omit<LoopDeps, 'wakeups' | 'supervision' | 'takeHooks'> => ({
   clock,
   log,
   board,
-  journal,
   random: Math.random,
   sentence: (outcome) => withNames(besideHealth(sentence(outcome), overviews.cached()), overviews.names()),
   ended: (snapshot) => {
@@ -209,9 +213,14 @@ export const runDaemon = async (deps: DaemonDeps, signal: AbortSignal): Promise<
   const { clock, log, agent, paths } = deps;
   const board = new StatusBoard(clock.now());
   const events: Events = new Events({ ...deps, alerts: () => alerts.log }, signal);
-  const wakeups = new Wakeups(clock);
+  const wakeups = new Wakeups(clock, () => deps.roleLoop.wake());
   const supervision = new Supervision(deps.notify, clock, deps.watchdogMs);
-  const inbox = new InboxWatch(paths.inbox, () => wakeups.wake('a failover hook'));
+  const inbox: InboxWatch = new InboxWatch(
+    paths.inbox,
+    () => void takeHooks().then(() => wakeups.wake('a failover hook')),
+  );
+  const takeHooks = hookIntakeOf({ ...deps, inbox });
+  const answers = () => agent.assembled?.collector.memory?.peers.newest(agent.facts?.peers ?? []).peers ?? [];
   const guard = deps.guard({
     wake: (because) => wakeups.wake(because),
     keeps: (keeps) => supervision.watch(keeps ? defaultTerms.noticeMs : undefined),
@@ -228,7 +237,7 @@ export const runDaemon = async (deps: DaemonDeps, signal: AbortSignal): Promise<
   const requester = new SwitchoverRequester({ clock, log, switchover: controls.switchover });
   const upgrade = new Upgrade({ ...deps, wakeups, cycle: controls.cycle, requester });
   const disk: DiskWatch = new DiskWatch({ ...deps, wakeups, requester });
-  const backlog = new BacklogWatch(deps);
+  const backlog = new BacklogWatch({ ...deps, answers });
   const configured = new ConfigurationWatch({
     ...deps,
     board,
@@ -283,7 +292,7 @@ export const runDaemon = async (deps: DaemonDeps, signal: AbortSignal): Promise<
     ...loopDepsOf(deps, board, { alerts, imageCheck, overviews, termination, maintenance }),
     wakeups,
     supervision,
-    inbox,
+    takeHooks,
   });
   const ticks = (until: AbortSignal) => keepTicking(supervision, paths.runtime, readAgain, until);
   const parts = {
@@ -291,6 +300,8 @@ export const runDaemon = async (deps: DaemonDeps, signal: AbortSignal): Promise<
     board,
     wakeups,
     cycles,
+    roles: (until: AbortSignal) => deps.roleLoop.run(roleHooksOf({ log, board, wakeups }), until),
+    answers,
     guard,
     ticks,
     upgrade,

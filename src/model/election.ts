@@ -60,8 +60,6 @@ export interface ArbiterOrders {
 /** This agent's part in the election. */
 export interface Election {
   readonly elects: Elects;
-  /** The primary asks this agent to renew its lease twice a second, so missing requests indicate an outage. */
-  readonly hearsPrimary: boolean;
   /** This agent has seen a writable primary since it started. */
   readonly hasSeenPrimary: boolean;
   /** All hosts seem to have booted: no agent has seen a primary, and the arbiter has yet to answer this one. */

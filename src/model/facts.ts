@@ -6,7 +6,7 @@ import type { HostFacts } from './host.ts';
 import type { LeaseView } from './lease.ts';
 import type { Identity, MemberList } from './membership.ts';
 import type { Notice } from './notice.ts';
-import type { PeerAnswer, RestartTicket } from './peer.ts';
+import type { Confirmation, PeerAnswer, RestartTicket } from './peer.ts';
 import type { PromotionOrder } from './promotion.ts';
 import type { Reading } from './reading.ts';
 import type { RebuildOrder } from './rebuild.ts';
@@ -46,8 +46,10 @@ export interface Facts {
   readonly stability: Stability;
   /** The other members' agents; this host is not in it. */
   readonly peers: readonly PeerAnswer[];
-  /** When the requests to `peers` began, ms since boot. An answer proves nothing about later events. */
+  /** No answer in `peers` is older than this, ms since boot. An answer proves nothing about later events. */
   readonly peersAsked?: number;
+  /** Present if `peers` has answers that this pass did not ask for. Only these then confirm an epoch. */
+  readonly confirmation?: Confirmation;
   readonly secrets: Reading<SecretBundle>;
   readonly roles: Reading<RoleRecord>;
   /** What each service's profile observed, by service name; only that profile reads its own. */

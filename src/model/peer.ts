@@ -97,6 +97,21 @@ export interface KeysStatus {
   readonly unfinished: readonly string[];
 }
 
+/** What a follower needs beside a status (the news rule in docs/internals/protocol.md). */
+export interface News {
+  /** Identifies the agent's process. */
+  readonly run: string;
+  /** Counts the changes of its status. */
+  readonly number: number;
+  /** How long the request had waited for one, ms. */
+  readonly heldMs: number;
+  /** The newest entries about epochs that the role store has confirmed. `store` names that store, with the record's prefix. */
+  readonly record?: {
+    readonly store: string;
+    readonly entries: readonly { readonly key: string; readonly value: string }[];
+  };
+}
+
 export interface PeerStatus {
   readonly v: 1;
   /** The agent signs its requests, and encrypts its answers to signed ones. Absent: an older agent. */
@@ -158,6 +173,8 @@ export interface PeerStatus {
   readonly alerts?: unknown;
   /** The agent's copy of the event log, which its reader decodes. Included only on request, and only in an encrypted answer. */
   readonly events?: unknown;
+  /** Included only on request, and only in an encrypted answer. Absent then: an agent that cannot be followed. */
+  readonly news?: News;
   /** What the server is serving at this moment. Included only on request. */
   readonly serving?: Omit<Serving, 'because'>;
   /** What each service's profile publishes (docs/reference/reports.md). */
@@ -171,12 +188,21 @@ export interface PeerAnswer {
   /** Absent when it did not answer; `because` says why. */
   readonly status?: PeerStatus;
   readonly because?: string;
+  /** When `status` arrived, ms since boot. Its ages include the time since. */
+  readonly heardAt?: number;
   /** Its host is up, and no agent listens there. */
   readonly isRefused?: true;
   /** Its host does not answer either. */
   readonly unreachable?: true;
   /** How long that has lasted. Absent at the first miss. */
   readonly unreachableMs?: number;
+}
+
+/** The answers to a request that was made to confirm an epoch. */
+export interface Confirmation {
+  /** When it began, ms since boot. */
+  readonly asked: number;
+  readonly peers: readonly PeerAnswer[];
 }
 
 /** A peer's status, however old. Undefined if it did not answer. */

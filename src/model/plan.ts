@@ -66,9 +66,18 @@ export interface Plan {
   readonly stages: readonly PlannedStage[];
   /** The host has more stages than these. */
   readonly partial?: true;
-  /** Clients may be waiting for the next pass, so nothing waits until the stages' results are on disk. Notes are waited for. */
-  readonly hurried?: true;
+  /** Clients are waiting for the next pass, so the stages' results reach the disk only with the next note. */
+  readonly savesLater?: true;
 }
+
+export const waitsLocally = ({ stages }: Plan): boolean =>
+  stages.some((s) => s.stop?.kind === 'wait' && s.stop.scope === 'local' && s.leftOut === undefined);
+
+/** When the waits may be over that were not at `plannedAt`, ms since boot. */
+export const duesIn = ({ stages }: Plan, plannedAt: number): readonly number[] =>
+  stages.flatMap(({ stop }) =>
+    stop?.kind === 'wait' && stop.due !== undefined && stop.due > plannedAt ? [stop.due] : [],
+  );
 
 export const isEmpty = (plan: Plan): boolean =>
   plan.stages.every((s) => s.steps.length === 0 && s.stop === undefined && s.pending.length === 0);
@@ -92,6 +101,9 @@ export interface StageResult {
   readonly pending: readonly Skip[];
 }
 
+/** How a stage has ended that another loop runs. The whole result is there if it belongs to the same pass. */
+export type StageEnding = StageResult | Pick<StageResult, 'result'>;
+
 /** The entry in `waitingFor` of a stage that depends on a waiting stage. */
 export const awaitedStage = (name: string): string => `stage ${name}`;
 
@@ -107,3 +119,6 @@ export interface Outcome {
   readonly stages: readonly StageResult[];
   readonly changed: boolean;
 }
+
+export const isConverged = (outcome: Outcome): boolean =>
+  outcome.stages.every((s) => !s.required || s.result === 'completed' || s.result === 'skipped');

@@ -204,6 +204,8 @@ interface StepBase {
   readonly evenPaused?: true;
   /** Runs even while the agent cannot write its state. The step frees disk space, and is repeated if it was not recorded. */
   readonly evenFull?: true;
+  /** The step takes the server out of service, so it needs the consent of the roles' loop like a stop of its unit. */
+  readonly withConsent?: true;
   /** The step changes something of the operator's, so the daemon logs `because` once it is done. */
   readonly logged?: true;
   /** The step ends a repair, which `agent events` lists with this summary. It quotes no server and no value of a setting. */

@@ -197,7 +197,7 @@ export interface DesiredStage {
   readonly service: string;
   readonly dependsOn: readonly string[];
   readonly required: boolean;
-  /** A failover needs it. So it also runs beside slow work of other stages, and must have no slow steps itself. */
+  /** A failover needs it. So the roles' loop runs it, and not the cycle. It must have no slow steps. */
   readonly movesRoles?: true;
   /** The cluster has no primary, so an earlier failure of this stage holds no step back. */
   readonly withoutBackoff?: true;

@@ -77,6 +77,7 @@ export const foregroundState = async (home: string): Promise<StateHolder> => {
   return {
     now: () => state,
     saved: disk.saved,
+    hasFailed: disk.hasFailed,
     update: (change) => {
       state = change(state);
       return disk.update(() => lasting(state));

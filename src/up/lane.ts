@@ -3,8 +3,8 @@
  * own here, so that a slow one holds up only those that depend on it.
  */
 
-import type { CycleDeps, Engine } from '../engine/cycle/cycle-deps.ts';
 import type { Collector } from '../engine/facts/collect.ts';
+import type { CycleDeps, Engine } from '../engine/pass-deps.ts';
 import type { BoundService } from '../engine/profile/bind.ts';
 import type { Clock } from '../host/clock/port.ts';
 import { messageOf } from '../lib/message.ts';
@@ -180,9 +180,11 @@ export class Lane {
     const { stages, changed } = await engine.apply(
       plan,
       { signal, deadlineMs: Number.POSITIVE_INFINITY },
-      (step) => {
-        this.doing = step.replace(`${service.name}: `, '');
-        this.#deps.notify();
+      {
+        doing: (step) => {
+          this.doing = step.replace(`${service.name}: `, '');
+          this.#deps.notify();
+        },
       },
     );
     this.sqlClient = await rig.sqlClient(service, ctx);

@@ -154,7 +154,7 @@ const runCycles = async (ctx: CommandContext, until: number): Promise<Exit> => {
       ctx.stderr.write(`${because}: ${remedy}\n`);
     for (let lastPrinted = '', changed = false; ; ) {
       await journal();
-      const cycle = await agent.run(ctx.signal, undefined, false, selectionOf(ctx));
+      const cycle = await agent.run(ctx.signal, undefined, selectionOf(ctx));
       // The last cycle of a wait has nothing to do, but this run had.
       changed ||= cycle.outcome.changed;
       const outcome: Outcome = { ...cycle.outcome, changed };

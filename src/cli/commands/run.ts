@@ -87,6 +87,8 @@ const act = async (ctx: CommandContext, log: Log): Promise<void> => {
         notice: async (limits) => agent.assembled?.ports.cloud.notice(limits),
         keyOf: peerKeyOf,
         proofs,
+        news: opened.news,
+        roleLoop: opened.roleLoop,
         missingCloser: fenceUnitCheck(adapters.units, adapters.clock, ctx.env),
         peers: (config) => createPeers(config, adapters),
         guard: guardOf(opened, log, { runtime: ctx.paths.runtime, environment: ctx.env }),

@@ -43,7 +43,7 @@ interface Exchange extends RouteRequest {
 }
 
 const answerSigned = async (exchange: Exchange, signature: string): Promise<Answer> => {
-  const { view, replays, key, nonce, epoch, query } = exchange;
+  const { view, replays, key, nonce, epoch, query, from = '' } = exchange;
   const request = key.verify(query, signature);
   if (request === undefined) return { status: 403, body: 'the request is not signed with a known key\n' };
   const isNew =
@@ -55,11 +55,15 @@ const answerSigned = async (exchange: Exchange, signature: string): Promise<Answ
   if (query.get('wake') === 'yes') view.wake(wakeReason);
   const digest = query.get('events');
   const events = digest === null ? undefined : await view.eventsForPeer?.(digest);
+  const after = query.get('after');
+  const heldMs = after === null ? undefined : await view.news?.after(after, from);
+  // Taken first: a status may be newer than its number, and never older.
+  const news = heldMs === undefined ? undefined : view.news?.latest(heldMs);
   const status = await readStatus(view, looks(query), epoch);
   if (status === undefined) return starting;
   const reasons = looks(query) ? view.reasons?.() : undefined;
   const alerts = epoch === undefined ? view.alerts?.() : undefined;
-  const body = request.seal(JSON.stringify({ ...status, reasons, alerts, events }));
+  const body = request.seal(JSON.stringify({ ...status, reasons, alerts, events, news }));
   return { status: 200, type: sealedType, body, authenticated: true };
 };
 

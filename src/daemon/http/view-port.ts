@@ -4,7 +4,7 @@ import type { HostNames } from '../../cluster/members/names.ts';
 import type { Snapshot } from '../../engine/cycle/snapshot.ts';
 import type { KnownEvents } from '../../model/event.ts';
 import type { OverviewReport } from '../../model/overview.ts';
-import type { PeerStatus, Reasons } from '../../model/peer.ts';
+import type { News, PeerStatus, Reasons } from '../../model/peer.ts';
 import type { Serving } from '../../model/verdict.ts';
 import type { PeerRequest, VerifiedRequest } from '../../providers/peers/exchange.ts';
 import type { ImageReport } from '../../status/reports/image.ts';
@@ -45,6 +45,12 @@ export interface OwnView {
   reasons?(): Reasons;
   alerts?(): PeerStatus['alerts'];
   eventsForPeer?(digest: string): Promise<PeerStatus['events']>;
+  /** Absent: no request is held. */
+  readonly news?: {
+    /** Waits for news after that id. Returns for how many ms. */
+    after(id: string, from: string): Promise<number>;
+    latest(heldMs: number): News;
+  };
   /** Absent: no unsigned request to `/peer` is answered. */
   readonly olderAgents?: {
     update(): void;

@@ -2,16 +2,18 @@
 
 import { type StatusBoard, withLease } from '../../engine/cycle/snapshot.ts';
 import type { BaseFacts, ServicePorts } from '../../engine/profile/profile.ts';
+import type { RoleLoop } from '../../engine/roles/loop.ts';
 import type { Guard } from '../../failover/guard/guard.ts';
 import type { RenewalsGranted } from '../../failover/lease/renewals-granted.ts';
 import type { Clock } from '../../host/clock/port.ts';
 import type { Wakeups } from '../../host/clock/wakeups.ts';
 import type { Poolers } from '../../host/sessions/poolers.ts';
 import type { StateHolder } from '../../host/state/holder.ts';
-import type { PeerStatus } from '../../model/peer.ts';
+import type { News, PeerStatus } from '../../model/peer.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { SecretBundle } from '../../model/secret.ts';
 import type { Serving } from '../../model/verdict.ts';
+import type { OwnNews } from '../../providers/peers/news.ts';
 import type { RunningAgent } from '../agent.ts';
 import type { BacklogWatch } from '../backlog-watch.ts';
 import type { DiskWatch } from '../disk/watch.ts';
@@ -37,6 +39,8 @@ export interface ViewDeps {
   readonly keyOf: (bundle: SecretBundle) => PeerKey | undefined;
   readonly proofs: RenewalsGranted;
   readonly peers: OlderAgentsDeps['peers'];
+  readonly news?: Pick<OwnNews, 'after' | 'latest'>;
+  readonly roleLoop?: Pick<RoleLoop, 'isActive' | 'busySince'>;
   readonly state?: Pick<StateHolder, 'now'>;
   /** Undefined when no daemon runs. */
   readonly image?: OwnView['image'];
@@ -77,12 +81,12 @@ const confirmedAt = ({ agent, guard }: ViewDeps): number => {
 };
 
 /**
- * Age of this agent's answer, ms. At rest it is 0, because any change wakes the agent. During a cycle it is the time since
- * the server was last read. An agent whose cycles fail never counts as at rest.
+ * Age of this agent's answer, ms. At rest it is 0, because any change wakes the agent. During a pass it is the time since
+ * the server was last read. An agent whose passes fail never counts as at rest.
  */
 const ageOf = (deps: ViewDeps): number => {
-  const { wakeups, agent, clock, board } = deps;
-  const restedAt = board.isFailing ? 0 : wakeups.busySince;
+  const { wakeups, agent, clock, board, roleLoop } = deps;
+  const restedAt = board.isFailing ? 0 : (roleLoop?.isActive ? roleLoop : wakeups).busySince;
   if (restedAt === undefined) return 0;
   const newest = Math.max(restedAt, agent.facts?.at.mono ?? 0, confirmedAt(deps));
   return Math.max(0, Math.round(clock.now().mono - newest));
@@ -115,6 +119,16 @@ const aboutOwn = (
     switchesTo: switchesTo?.(),
   });
   return { about: arbiter.amend(starts.amend(summary)) };
+};
+
+const newsOf = ({ news, agent }: ViewDeps): Pick<OwnView, 'news'> => {
+  if (news === undefined) return {};
+  const latest = (heldMs: number): News => {
+    const incarnation = agent.peerStatus?.incarnation;
+    const record = incarnation ? agent.assembled?.collector.record?.news(incarnation) : undefined;
+    return { ...news.latest, heldMs, ...(record && { record }) };
+  };
+  return { news: { after: (id, from) => news.after(id, from), latest } };
 };
 
 export const viewOf = (deps: ViewDeps): OwnView => {
@@ -170,7 +184,11 @@ export const viewOf = (deps: ViewDeps): OwnView => {
     reasons: () => ({ ...reasonsOf(deps.board), configuration: deps.configured?.details }),
     olderAgents: new OlderAgents(deps),
     peerKey: () => keyFor(deps),
-    wake: (because) => deps.wakeups.wake(because),
+    ...newsOf(deps),
+    wake: (because) => {
+      deps.agent.assembled?.collector.memory?.peers.askAgain();
+      deps.wakeups.wake(because);
+    },
     proved: (epoch) => deps.proofs.gave(epoch, deps.clock.now().mono),
     metrics: () => [
       ...daemonSamples(deps.board, deps.clock.now(), deps.guard),

@@ -8,10 +8,11 @@ import type { LoadedConfig } from '../../config/load.ts';
 import { selectServices } from '../../config/services.ts';
 import { runChecks } from '../../engine/checks.ts';
 import { Cycle } from '../../engine/cycle/cycle.ts';
-import type { Engine, OwnFacts } from '../../engine/cycle/cycle-deps.ts';
 import { Governor } from '../../engine/cycle/governor.ts';
 import { Collector, type CollectPorts } from '../../engine/facts/collect.ts';
+import type { Engine, OwnFacts } from '../../engine/pass-deps.ts';
 import { type BoundService, bindServices, hasLeader } from '../../engine/profile/bind.ts';
+import type { RoleLoop } from '../../engine/roles/loop.ts';
 import type { Adapters } from '../../engine/wiring/adapters.ts';
 import { groupsOf } from '../../engine/wiring/groups.ts';
 import type { StateHolder } from '../../host/state/holder.ts';
@@ -27,6 +28,7 @@ import { createCloud } from '../../providers/cloud/index.ts';
 import type { CopyPlace } from '../../providers/copy-file.ts';
 import { createPeers } from '../../providers/peers/index.ts';
 import { createRoleStore, recordCopyOf } from '../../providers/role-store/index.ts';
+import { observedStore } from '../../providers/role-store/observed.ts';
 import type { RoleStore } from '../../providers/role-store/port.ts';
 import { copyingSecrets } from '../../providers/secrets/copy.ts';
 import { createSecrets } from '../../providers/secrets/index.ts';
@@ -83,6 +85,9 @@ export interface AssembleOptions {
   readonly own: () => OwnFacts;
   readonly startupMs?: number | undefined;
   readonly proofs: CollectPorts['proofs'];
+  readonly news?: CollectPorts['news'];
+  /** It outlives a reload. */
+  readonly roleLoop?: RoleLoop;
   /** The assembly that a reload replaces. Its readings are kept. */
   readonly before: Assembly | undefined;
 }
@@ -143,6 +148,7 @@ const portsOf = (
     decode: decodeRecord,
     peers: createPeers(config, { http }),
     proofs: options.proofs,
+    news: options.news,
     service: { ...adapters, units: adapters.seenUnits, groups: groupsOf(adapters) },
   };
 };
@@ -170,7 +176,9 @@ export const assemble = async (options: AssembleOptions, signal: AbortSignal): P
   const readings = keeps && before === undefined ? await keptReadings(config, state.now(), copies, ctx) : {};
   const kept = keeps ? { ...readings, identity: known(identity, adapters.clock.now()) } : undefined;
   const collector = new Collector(ports, config, state.now(), before, kept);
-  const engine = recordingFootprints(options.engine(ports, config), {
+  const store = (incarnation: string): RoleStore =>
+    observedStore(ports.store(incarnation), (entry) => collector.record.confirmed(entry, incarnation));
+  const engine = recordingFootprints(options.engine({ ...ports, store }, config), {
     config,
     services,
     state,
@@ -180,20 +188,23 @@ export const assemble = async (options: AssembleOptions, signal: AbortSignal): P
     intervalMs: config.timing.restartIntervalMs,
     tickets: !hasLeader(config, profiles),
   });
-  const cycle = new Cycle({
-    clock: adapters.clock,
-    config,
-    services: services.map(refusingAmbiguity).map(refusingWeakKeys(config)),
-    collector,
-    engine,
-    governor,
-    awaited: (facts) => awaitedStages(config, services, facts, governor.status),
-    check: (base, ctx, seen) => runChecks(services, base, ports.service, ctx, seen),
-    see: (facts) => options.see(facts, assembly),
-    own: options.own,
-    startupMs: options.startupMs,
-    forgetHostReadings: adapters.forgetUnits,
-  });
+  const cycle = new Cycle(
+    {
+      clock: adapters.clock,
+      config,
+      services: services.map(refusingAmbiguity).map(refusingWeakKeys(config)),
+      collector,
+      engine,
+      governor,
+      awaited: (facts) => awaitedStages(config, services, facts, governor.status),
+      check: (base, ctx, seen) => runChecks(services, base, ports.service, ctx, seen),
+      see: (facts) => options.see(facts, assembly),
+      own: options.own,
+      startupMs: options.startupMs,
+      forgetHostReadings: adapters.forgetUnits,
+    },
+    options.roleLoop,
+  );
   const assembly: Assembly = { identity, config, services, ports, collector, governor, cycle };
   return assembly;
 };

@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { profileOf } from '../../config/profiles.ts';
-import type { Engine } from '../../engine/cycle/cycle-deps.ts';
+import type { Engine } from '../../engine/pass-deps.ts';
 import type { BoundService } from '../../engine/profile/bind.ts';
 import type { ServicePorts } from '../../engine/profile/profile.ts';
 import type { StateHolder } from '../../host/state/holder.ts';

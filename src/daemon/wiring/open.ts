@@ -2,7 +2,8 @@
 
 import { rewoundNote } from '../../cluster/reports/rewind.ts';
 import { loadConfig } from '../../config/load.ts';
-import type { Engine } from '../../engine/cycle/cycle-deps.ts';
+import type { Engine } from '../../engine/pass-deps.ts';
+import { RoleLoop } from '../../engine/roles/loop.ts';
 import { type Adapters, createAdapters } from '../../engine/wiring/adapters.ts';
 import { createEngine, type EngineOptions } from '../../engine/wiring/engine.ts';
 import { takeEvents } from '../../failover/hooks/inbox/intake.ts';
@@ -15,6 +16,7 @@ import { afterRewind } from '../../model/rewind.ts';
 import type { SecretBundle } from '../../model/secret.ts';
 import type { AgentState, OwnerRecord } from '../../model/state.ts';
 import { openAnswer, signRequest, verifyRequest } from '../../providers/peers/exchange.ts';
+import { OwnNews } from '../../providers/peers/news.ts';
 import { copyKeysOf, copyLoginOf, peerPurpose, signPeer, verifyWake } from '../../providers/peers/sign.ts';
 import { profiles } from '../../services/index.ts';
 import { Agent, type AgentDeps } from '../agent.ts';
@@ -36,6 +38,8 @@ export interface Opened {
   readonly own: OwnFactsSource;
   readonly proofs: RenewalsGranted;
   readonly poolers: Poolers;
+  readonly news: OwnNews;
+  readonly roleLoop: RoleLoop;
 }
 
 export interface OpenOptions {
@@ -68,7 +72,7 @@ const owned = (engine: Engine, state: StateHolder, owner: OwnerRecord): Engine =
 /** Returns the function that builds the cycle of a configuration, at the start and at each reload. */
 const assembler = (
   { paths, env, onBug, onLogged, onRepaired, isDaemon, renews = isDaemon, startupMs }: OpenOptions,
-  { adapters, state, own, proofs, poolers }: Omit<Opened, 'agent' | 'journal' | 'sources'>,
+  { adapters, state, own, poolers, ...shared }: Omit<Opened, 'agent' | 'journal' | 'sources'>,
 ): AgentDeps<Loaded, Assembly>['assemble'] => {
   const watchedSince = isDaemon === true ? adapters.clock.now().mono : undefined;
   const online = paths.root === '/';
@@ -95,7 +99,7 @@ const assembler = (
       );
     const facts = () => own.facts?.() ?? {};
     return assemble(
-      { adapters, loaded, state, ...copies, rewind, see, before, own: facts, proofs, engine, startupMs },
+      { adapters, loaded, state, ...copies, rewind, see, before, own: facts, ...shared, engine, startupMs },
       signal,
     );
   };
@@ -127,6 +131,8 @@ export const openAgent = async (options: OpenOptions): Promise<Opened> => {
     state,
     own: {},
     poolers: new Poolers(adapters.clock),
+    news: new OwnNews(adapters.clock),
+    roleLoop: new RoleLoop(adapters.clock),
     proofs: new RenewalsGranted(adapters.clock.now().mono),
   };
   const agent = new Agent<Loaded, Assembly>(

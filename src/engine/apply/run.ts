@@ -5,6 +5,7 @@ import {
   type Outcome,
   type Plan,
   type PlannedStage,
+  type StageEnding,
   type StageResult,
 } from '../../model/plan.ts';
 import type { LeftOut } from '../../model/selection.ts';
@@ -64,7 +65,8 @@ const cycleError = (names: ReadonlySet<string>): StageEnd =>
   misconfigured(`its dependencies form a cycle: ${[...names].sort().join(', ')}`);
 
 interface Finished extends EndedStage {
-  readonly result: StageResult;
+  /** Absent for a stage of another loop's earlier pass. */
+  readonly result?: StageResult;
   readonly changed: boolean;
 }
 
@@ -133,7 +135,7 @@ const saveRecord = async (
     stages: { ...state.stages, [stage.name]: nextRecord(end, state.stages[stage.name], now, random) },
   });
   try {
-    if (plan.hurried) deps.state.amend(change);
+    if (plan.savesLater) deps.state.amend(change);
     else await deps.state.update(change);
     return end;
   } catch (error) {
@@ -220,6 +222,31 @@ const runAndRecord = async (
   return { stage, end: passed, blocked: hindered?.kind === 'skipped', result, changed: run.changed };
 };
 
+/** For a stage that another loop has run. Its dependents need only its kind of end. */
+const adopted = (stage: PlannedStage, ending: StageEnding, { state }: ApplyDeps): Finished => {
+  const { leftOut, stop, skip } = stage;
+  const ends: { readonly [result in StageEnding['result']]: StageEnd } = {
+    completed: { kind: 'completed' },
+    skipped: { kind: 'skipped', reason: '' },
+    failed: { kind: 'resting', reason: '' },
+    waiting: {
+      kind: 'waiting',
+      reason: '',
+      for: [],
+      ...(stop?.kind === 'wait' && stop.apart && { apart: true }),
+    },
+  };
+  const end = ends[ending.result];
+  const lacking = leftOut?.lacks && verdict(reportedEnd(leftOut, end), stage, state.now());
+  return {
+    stage,
+    end: leftOut ? passedEnd(leftOut, end) : end,
+    blocked: ending.result === 'skipped' && skip === undefined,
+    changed: false,
+    ...('name' in ending && { result: { ...ending, ...lacking } }),
+  };
+};
+
 /**
  * Applies the plan. Never throws for a failure on the host: each stage's result reports it. Each record is saved before the next action, so
  * the next plan resumes a run that was killed at any point.
@@ -232,16 +259,19 @@ export const applyPlan = async (plan: Plan, executors: Executors, deps: ApplyDep
     const known = turns.get(stage.name);
     if (known !== undefined) return known;
     const promise = (async () => {
+      const elsewhere = deps.elsewhere?.get(stage.name);
+      if (elsewhere !== undefined) return adopted(stage, await elsewhere, deps);
       if (stuck.has(stage.name)) return runAndRecord(stage, plan, cycleError(stuck), executors, deps);
       const before = stage.dependsOn.flatMap((name) => byName.get(name) ?? []);
       const ended = new Map((await Promise.all(before.map(turn))).map((one) => [one.stage.name, one]));
       return runAndRecord(stage, plan, blockedBy(stage, ended), executors, deps);
-    })().finally(() => deps.onEnded?.(stage.name));
+    })();
     turns.set(stage.name, promise);
     return promise;
   };
   const finished = await Promise.all(plan.stages.map(turn));
-  // The next pass saves its readings, and reports a failure of this save.
-  if (plan.hurried) deps.state.update((state) => state).catch(() => undefined);
-  return { stages: finished.map((one) => one.result), changed: finished.some((one) => one.changed) };
+  return {
+    stages: finished.flatMap((one) => one.result ?? []),
+    changed: finished.some((one) => one.changed),
+  };
 };

@@ -5,7 +5,7 @@ import type { Change, StateHolder } from '../../host/state/holder.ts';
 import { messageOf } from '../../lib/message.ts';
 import type { Slots } from '../../lib/slots.ts';
 import { OperatorError, ProviderError } from '../../model/errors.ts';
-import type { PlannedStage } from '../../model/plan.ts';
+import type { PlannedStage, StageEnding } from '../../model/plan.ts';
 import type { EffectRecord } from '../../model/state.ts';
 import type { Step } from '../../model/step.ts';
 import { withEffect } from './effects.ts';
@@ -40,8 +40,10 @@ export interface ApplyDeps {
   /** The stages of these services work only in a free slot. */
   readonly limit?: { readonly slots: Slots; readonly services: ReadonlySet<string> };
   readonly onStep?: (event: StepEvent) => void;
-  /** Called once a stage has ended and its record is saved. */
-  readonly onEnded?: ((stage: string) => void) | undefined;
+  /** The stages of the plan that another loop runs, by name. */
+  readonly elsewhere?: ReadonlyMap<string, Promise<StageEnding>> | undefined;
+  /** Undefined for a step that needs none. It resolves to what ends the consent, or to undefined if that is refused. */
+  readonly consent?: ((step: Step) => Promise<(() => void) | undefined> | undefined) | undefined;
   /** Called with errors that are bugs, not OperatorErrors. The outcome does not include their stack. */
   readonly onBug?: ((error: unknown) => void) | undefined;
   /**
@@ -112,11 +114,16 @@ export const failedBy = (error: unknown, what: string, { onBug }: ApplyDeps): St
   };
 };
 
-const interrupted: StageEnd = {
+const interrupted: Extract<StageEnd, { kind: 'waiting' }> = {
   kind: 'waiting',
   trial: 'kept',
   reason: 'interrupted: the agent is stopping, and resumes this stage at its next start',
   for: [],
+};
+
+const overtaken: StageEnd = {
+  ...interrupted,
+  reason: "interrupted: the server's role has changed, so this stage is planned again",
 };
 
 /** How the stage ends once its steps are done. `changed`: one of them changed something. */
@@ -149,15 +156,21 @@ const endOf = ({ stop, pending, keepsPrevious, trial }: PlannedStage, changed: b
   }
 };
 
-export const runStage = async (
+/** `consents`: what ends each consent that it has been given. */
+const runSteps = async (
   stage: PlannedStage,
   executors: Executors,
   deps: ApplyDeps,
+  consents: (() => void)[],
 ): Promise<StageRun> => {
   const done: string[] = [];
   let changed = false;
   for (const [at, step] of stage.steps.entries()) {
     if (deps.signal.aborted) return { end: interrupted, done, changed };
+    const consent = deps.consent?.(step);
+    const release = consent && (await consent);
+    if (consent !== undefined && release === undefined) return { end: overtaken, done, changed };
+    if (release !== undefined) consents.push(release);
     const started = deps.clock.now().mono;
     const durationMs = (): number => deps.clock.now().mono - started;
     deps.onStep?.({ phase: 'begun', stage: stage.name, step });
@@ -176,4 +189,18 @@ export const runStage = async (
     }
   }
   return { end: endOf(stage, changed), done, changed };
+};
+
+/** A consent lasts until the stage has ended. */
+export const runStage = async (
+  stage: PlannedStage,
+  executors: Executors,
+  deps: ApplyDeps,
+): Promise<StageRun> => {
+  const consents: (() => void)[] = [];
+  try {
+    return await runSteps(stage, executors, deps, consents);
+  } finally {
+    for (const release of consents) release();
+  }
 };

@@ -18,17 +18,9 @@ export class SelectionQueue {
     return new Promise((resolve, reject) => this.#requests.push({ selection, resolve, reject }));
   }
 
-  /** Answers the requests that have come. Returns whether the primary is moving, which needs a full cycle now. */
-  async serve(
-    run: (selection: Selection) => Promise<{ readonly outcome: Outcome; readonly urgent: boolean }>,
-  ): Promise<boolean> {
-    let urgent = false;
-    for (const { selection, resolve, reject } of this.#requests.splice(0)) {
-      await run(selection).then((snapshot) => {
-        urgent ||= snapshot.urgent;
-        resolve(snapshot.outcome);
-      }, reject);
-    }
-    return urgent;
+  /** Answers the requests that have come. */
+  async serve(run: (selection: Selection) => Promise<Outcome>): Promise<void> {
+    for (const { selection, resolve, reject } of this.#requests.splice(0))
+      await run(selection).then(resolve, reject);
   }
 }

@@ -17,12 +17,9 @@ export interface Snapshot {
   readonly durationMs: number;
   /** Converged: every required stage is completed and nothing waits. */
   readonly converged: boolean;
-  /** The primary is moving, so the next cycle follows within a second. */
+  /** The primary is moving, or has just moved. */
   readonly urgent: boolean;
 }
-
-export const isConverged = (outcome: Outcome): boolean =>
-  outcome.stages.every((s) => !s.required || s.result === 'completed' || s.result === 'skipped');
 
 export const withLease = (snapshot: Snapshot, lease: LeaseView): Snapshot => ({
   ...snapshot,

@@ -17,6 +17,8 @@ export class Cached<T> {
   #hangs = false;
   #failingSince: number | undefined;
   #last: Reading<T> | undefined;
+  /** When the last request began, ms since boot. */
+  #triedAt = Number.NEGATIVE_INFINITY;
   #asking: { readonly since: number; readonly answer: Promise<Reading<T>> } | undefined;
   readonly #clock: Clock;
 
@@ -30,6 +32,7 @@ export class Cached<T> {
   /** Makes the next `get` ask again, however fresh the answer is. */
   expire(): void {
     this.#stale = true;
+    this.#triedAt = Number.NEGATIVE_INFINITY;
   }
 
   /** Whether this process has had an answer, or has given up waiting for one. */
@@ -44,14 +47,29 @@ export class Cached<T> {
   /** The answer if it is younger than `maxAgeMs`, else a new one; a failure keeps the last good one. */
   async get(maxAgeMs: number, ask: (ctx: CallContext) => Promise<T>, ctx: CallContext): Promise<Reading<T>> {
     const before = this.#clock.now();
-    if (this.#good !== undefined && !this.#stale && before.mono - this.#good.at.mono < maxAgeMs)
+    if (this.#good !== undefined && !this.#stale && before.mono - this.#good.at.mono < maxAgeMs) {
+      this.#last = this.#good;
       return this.#good;
+    }
+    this.#triedAt = before.mono;
     const asking = { since: before.mono, answer: this.#ask(ask, ctx, before) };
     this.#asking = asking;
     this.#last = await asking.answer;
     this.#hangs = this.#last.kind === 'unknown' && this.#clock.now().mono - asking.since >= hungMs;
     if (this.#asking === asking) this.#asking = undefined;
     return this.#last;
+  }
+
+  /** The last answer, at once. If that is older than `maxAgeMs`, the source is asked in the background, and `onAnswer` follows. */
+  last(
+    maxAgeMs: number,
+    ask: (ctx: CallContext) => Promise<T>,
+    ctx: CallContext,
+    onAnswer: () => void,
+  ): Reading<T> {
+    const triedMs = this.#clock.now().mono - this.#triedAt;
+    if (this.#asking === undefined && triedMs >= maxAgeMs) void this.get(0, ask, ctx).then(onAnswer);
+    return this.#dated(this.#last ?? this.#good ?? unknown('it was not read yet'));
   }
 
   /** Like `get`, but returns the previous answer if the source is slow. The request continues in the background. */

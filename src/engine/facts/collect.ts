@@ -1,14 +1,15 @@
 /** Reads all sources into one immutable `Facts`. What could not be read is unknown, with its last good value. */
 
+import { quorumOf } from '../../cluster/members/digest.ts';
 import { mergeReading } from '../../cluster/members/reading.ts';
 import { stabilityOf, trackStability } from '../../cluster/members/stability.ts';
+import { highestClaim, lastActivated } from '../../cluster/record/epochs.ts';
 import { newestVoters } from '../../cluster/voters/listed.ts';
 import { trackElection } from '../../failover/election/outage.ts';
 import { type ClaimedInput, trackClaimed, trackFirstClaim } from '../../failover/lease/claimed.ts';
 import type { RenewalsGranted } from '../../failover/lease/renewals-granted.ts';
 import { serverReport } from '../../failover/role/server-report.ts';
 import { trackServers, trackWritability } from '../../failover/role/writability.ts';
-import type { Clock } from '../../host/clock/port.ts';
 import type { Machine } from '../../host/machine/port.ts';
 import type { CallContext } from '../../model/call.ts';
 import { type AgentConfig, hasPeers } from '../../model/config.ts';
@@ -19,44 +20,46 @@ import { lastKnown, type Reading, unknown } from '../../model/reading.ts';
 import type { RoleRecord, Voter } from '../../model/roles.ts';
 import { type AgentState, recordedIn } from '../../model/state.ts';
 import type { Cloud } from '../../providers/cloud/port.ts';
+import type { OwnNews } from '../../providers/peers/news.ts';
 import type { Peers } from '../../providers/peers/port.ts';
-import type { RoleStore } from '../../providers/role-store/port.ts';
+import type { Asking, Following } from '../../providers/peers/reader.ts';
 import type { Secrets } from '../../providers/secrets/port.ts';
 import type { BoundService } from '../profile/bind.ts';
 import type { BaseFacts, ServicePorts } from '../profile/profile.ts';
 import type { Cached } from './cache.ts';
+import type { Freshness } from './freshness.ts';
 import { expire, type Kept, keepMemory, type Memory, newMemory } from './memory.ts';
+import { type RecordPorts, RecordReader } from './record.ts';
 
-export interface CollectPorts {
-  readonly clock: Clock;
+export interface CollectPorts extends RecordPorts {
   readonly machine: Machine;
   readonly cloud: Cloud;
   readonly secrets: Secrets;
-  /** The store below this incarnation's prefix. */
-  readonly store: (incarnation: string) => RoleStore;
-  readonly decode: (entries: readonly { readonly key: string; readonly value: string }[]) => RoleRecord;
   readonly peers: Peers;
+  /** Absent: no agent follows this process. */
+  readonly news?: Pick<OwnNews, 'announce' | 'isFollowedFrom'> | undefined;
   readonly proofs: RenewalsGranted;
   readonly service: ServicePorts;
 }
 
-/**
- * Timeout for a peer's answer, ms. Agents answer from memory, and a host without power never answers. A longer wait would
- * make the pass's other readings too old to act on.
- */
-const peerMs = 2_000;
-
 /** How long the first pass waits for a source whose last answer was kept, ms. */
 const firstMs = 2_000;
 
-/** Maximum age of each cached reading, ms. */
-export interface Freshness {
-  readonly membersMs: number;
-  readonly secretsMs: number;
-  readonly rolesMs: number;
-  /** The cloud and the secret are not waited for: see `Cached.getOrLast`. */
-  readonly hurried?: true;
+/** How a pass of the roles' loop reads. */
+export interface Listening {
+  readonly fresh: Freshness;
+  /** The server may be about to become writable. */
+  readonly mayActivate: boolean;
+  /** A source that was asked in the background has answered. */
+  readonly onAnswer: () => void;
 }
+
+/** How long a pass waits for the voters to confirm its epoch, ms. */
+const confirmationMs = 700;
+
+type Sources = Pick<BaseFacts, 'host' | 'identity' | 'members' | 'secrets' | 'state'>;
+
+const noIncarnation = unknown<RoleRecord>('the cluster has no incarnation yet: its members are unknown');
 
 /** Whether the cloud has described the member's machine. If not, as in a zone outage, the record has a voter's address. */
 const isDescribed = ({ address, machine, forgottenSince }: Member): boolean =>
@@ -77,6 +80,14 @@ const askedOf = ({ members, incarnation }: MemberList, { voters }: AgentState): 
     ),
     ...voting.filter(({ instance }) => !members.some((m) => m.id === instance && isDescribed(m))),
   ];
+};
+
+/** This host holds the highest claim, and that is active or has been acknowledged. */
+const mayBeConfirmed = ({ identity, roles, claimed }: BaseFacts): boolean => {
+  const record = lastKnown(roles)?.value;
+  const top = record && highestClaim(record);
+  if (record === undefined || top?.holder.instance !== lastKnown(identity)?.value.instance) return false;
+  return claimed !== undefined || top === lastActivated(record);
 };
 
 const withElection = (memory: Memory, facts: Facts, askedAt: number): Facts => {
@@ -123,6 +134,7 @@ const conclude = (memory: Memory, seen: Facts, services: readonly BoundService[]
 export class Collector {
   readonly config: AgentConfig;
   readonly memory: Memory;
+  readonly record: RecordReader;
   readonly #ports: CollectPorts;
   readonly #kept: Kept | undefined;
 
@@ -136,6 +148,7 @@ export class Collector {
     this.config = config;
     const fresh = newMemory(ports.clock, state, kept);
     this.memory = before === undefined ? fresh : keepMemory(before, config, fresh);
+    this.record = new RecordReader(ports, config, this.memory);
   }
 
   /**
@@ -165,33 +178,114 @@ export class Collector {
     expire(this.memory);
   }
 
+  /** Asks each source whose answer is too old, and all peers, and waits for them. */
   async base(state: AgentState, fresh: Freshness, wake: boolean, ctx: CallContext): Promise<BaseFacts> {
-    const { clock, cloud, secrets } = this.#ports;
+    const { cloud, secrets } = this.#ports;
     const host = await this.#ports.machine.facts(this.config.host.memoryBytes);
-    const get = fresh.hurried ? 'getOrLast' : 'get';
-    const identity = await this.memory.identity[get](Number.POSITIVE_INFINITY, (c) => cloud.identify(c), ctx);
+    const identity = await this.memory.identity.get(Number.POSITIVE_INFINITY, (c) => cloud.identify(c), ctx);
     // A file costs nothing to read, and without peers no other host reports a change.
     const secretsMs = this.config.secrets.provider === 'file' && !hasPeers(this.config) ? 0 : fresh.secretsMs;
     const read = <T>(source: Cached<T>, maxAgeMs: number, ask: (ctx: CallContext) => Promise<T>) =>
-      this.#kept === undefined || fresh.hurried
-        ? source[get](maxAgeMs, ask, ctx)
+      this.#kept === undefined
+        ? source.get(maxAgeMs, ask, ctx)
         : source.getUnlessHung(maxAgeMs, ask, ctx, firstMs);
-    const [members, bundle] = await Promise.all([
-      this.#readMembers(identity, state, (ask) => read(this.memory.members, fresh.membersMs, ask)),
+    const self = lastKnown(identity)?.value;
+    const [listed, bundle] = await Promise.all([
+      self && read(this.memory.members, fresh.membersMs, (c) => cloud.members(self, c)),
       read(this.memory.secrets, secretsMs, (c) => secrets.bundle(c)),
     ]);
-    const peersAsked = clock.now().mono;
-    const [roles, peers] = await Promise.all([
-      this.#readRoles(members, fresh.rolesMs, ctx),
-      this.#askPeers({ identity, members, secrets: bundle, state }, wake, ctx),
+    const sources = {
+      host,
+      identity,
+      members: this.#merged(identity, listed, state),
+      secrets: bundle,
+      state,
+    };
+    const asking = this.#asking(sources);
+    const [roles] = await Promise.all([
+      this.#readRoles(sources.members, fresh.rolesMs, ctx),
+      asking && this.memory.peers.ask(asking, { wake }, ctx),
     ]);
-    const at = clock.now();
-    const stability = stabilityOf(this.memory.stability, at);
-    const seen = { at, host, identity, members, stability, peersAsked, peers, secrets: bundle, roles, state };
+    // The roles' loop may have read the record again meanwhile.
+    return this.#withPeers(sources, (roles.kind === 'known' && this.memory.roles.lastGood) || roles);
+  }
+
+  /**
+   * Takes the last answer of each source and peer, and waits for none. Only a claimant asks, for its confirmation. `before`: what `base`
+   * has returned.
+   */
+  async current(before: BaseFacts, state: AgentState, how: Listening, ctx: CallContext): Promise<BaseFacts> {
+    const { cloud, secrets, clock } = this.#ports;
+    const { fresh, onAnswer } = how;
+    const { host, identity } = before;
+    const self = lastKnown(identity)?.value;
+    const listed =
+      self && this.memory.members.last(fresh.membersMs, (c) => cloud.members(self, c), ctx, onAnswer);
+    const bundle = this.memory.secrets.last(fresh.secretsMs, (c) => secrets.bundle(c), ctx, onAnswer);
+    const sources = {
+      host,
+      identity,
+      members: this.#merged(identity, listed, state),
+      secrets: bundle,
+      state,
+    };
+    const incarnation = lastKnown(sources.members)?.value.incarnation;
+    if (this.record.lacksOwnEntry) await this.#readRoles(sources.members, 0, ctx);
+    const lastRoles = (): Reading<RoleRecord> =>
+      incarnation === undefined
+        ? noIncarnation
+        : this.memory.roles.last(fresh.rolesMs, this.record.asking(incarnation), ctx, onAnswer);
+    const heard = this.#withPeers(sources, lastRoles());
+    const asked = clock.now().mono;
+    if (!how.mayActivate || !mayBeConfirmed(heard)) return { ...heard, confirmation: { asked, peers: [] } };
+    const peers = await this.#confirm(heard, ctx);
+    return { ...this.#withPeers(sources, lastRoles()), confirmation: { asked, peers } };
+  }
+
+  /** Asks a store that can confirm an epoch, and otherwise the voters. Returns their answers. */
+  async #confirm(facts: BaseFacts, ctx: CallContext): Promise<readonly PeerAnswer[]> {
+    const { incarnation = '' } = lastKnown(facts.members)?.value ?? {};
+    if (!this.#ports.store(incarnation).lags) {
+      const roles = await this.memory.roles.getOrLast(0, this.record.asking(incarnation), ctx);
+      if (roles.kind === 'known') return [];
+    }
+    const asking = this.#asking(facts);
+    const record = lastKnown(facts.roles)?.value;
+    const voters = (record && newestVoters(record))?.members ?? [];
+    const peers =
+      asking?.peers.filter(({ instance }) => voters.some((one) => one.instance === instance)) ?? [];
+    const top = record && highestClaim(record);
+    const enough = (answers: readonly PeerAnswer[]): boolean =>
+      answers.filter(({ status }) => status?.acknowledged === top?.epoch).length + 1 >=
+      quorumOf(voters.length);
+    const limits = { signal: ctx.signal, deadlineMs: confirmationMs };
+    return asking ? this.memory.peers.ask({ ...asking, peers }, { wake: false, enough }, limits) : [];
+  }
+
+  /** Adds the peers' newest answers, the entries that came with them, and what follows from both. */
+  #withPeers(sources: Sources, read: Reading<RoleRecord>): BaseFacts {
+    const { memory, record } = this;
+    const others = this.#others(sources);
+    const incarnation = lastKnown(sources.members)?.value.incarnation;
+    if (incarnation !== undefined) record.hear(memory.peers.entries(others), incarnation);
+    const roles = incarnation === undefined ? read : record.complete(read, incarnation);
+    const heard = memory.peers.newest(others);
+    const unasked = lastKnown(sources.secrets) === undefined && {
+      peers: others.map((one) => ({ ...one, because: 'the peer key has not been read yet' })),
+    };
+    const at = this.#ports.clock.now();
+    const seen = {
+      ...sources,
+      ...heard,
+      ...unasked,
+      at,
+      stability: stabilityOf(memory.stability, at),
+      roles,
+    };
     const acknowledgements = this.#acknowledgements(seen);
-    this.memory.claimed = acknowledgements && trackClaimed(this.memory.claimed, acknowledgements);
-    this.memory.firstClaim = acknowledgements && trackFirstClaim(this.memory.firstClaim, acknowledgements);
-    const { claimed, firstClaim } = this.memory;
+    memory.claimed = acknowledgements && trackClaimed(memory.claimed, acknowledgements);
+    memory.firstClaim = acknowledgements && trackFirstClaim(memory.firstClaim, acknowledgements);
+    const { claimed, firstClaim } = memory;
     return { ...seen, ...(claimed && { claimed }), ...(firstClaim && { firstClaim }) };
   }
 
@@ -243,28 +337,34 @@ export class Collector {
     return { ...base, observed: Object.fromEntries(observed) };
   }
 
-  conclude(seen: Facts, services: readonly BoundService[]): Facts {
-    return conclude(this.memory, seen, services, this.#ports.proofs.last);
+  /** Without `keeps`, no later pass goes by this one. */
+  conclude(seen: Facts, services: readonly BoundService[], keeps = true): Facts {
+    return conclude(keeps ? this.memory : { ...this.memory }, seen, services, this.#ports.proofs.last);
   }
 
-  /** Asks the peers only to wake them. */
-  async wakePeers(facts: BaseFacts, ctx: CallContext): Promise<void> {
-    await this.#askPeers(facts, true, ctx);
+  /** Tells the followers that there is news, and wakes the other peers. */
+  async announce(facts: Sources, ctx: CallContext): Promise<void> {
+    const { news } = this.#ports;
+    news?.announce();
+    const asking = this.#asking(facts);
+    const peers = asking?.peers.filter(({ address }) => news?.isFollowedFrom(address) !== true) ?? [];
+    if (asking) await this.memory.peers.ask({ ...asking, peers }, { wake: true }, ctx);
   }
 
-  async #readMembers(
+  /** Follows the peers that these facts name. */
+  follow(facts: Sources, following: Following): void {
+    const asking = this.#asking(facts);
+    if (asking) this.memory.peers.follow(asking, following);
+  }
+
+  /** `listed`: undefined while this host's identity is unknown. */
+  #merged(
     identity: Reading<Identity>,
+    listed: Reading<MemberList> | undefined,
     state: AgentState,
-    cached: (ask: (ctx: CallContext) => Promise<MemberList>) => Promise<Reading<MemberList>>,
-  ): Promise<Reading<MemberList>> {
-    const self = lastKnown(identity);
-    const reading: Reading<MemberList> =
-      self === undefined
-        ? unknown(
-            `the identity of this host is unknown: ${identity.kind === 'unknown' ? identity.because : ''}`,
-            this.memory.merged,
-          )
-        : await cached((c) => this.#ports.cloud.members(self.value, c));
+  ): Reading<MemberList> {
+    const because = `the identity of this host is unknown: ${identity.kind === 'unknown' ? identity.because : ''}`;
+    const reading = listed ?? unknown(because, this.memory.merged);
     const { settleMs } = this.config.cluster;
     const merged = mergeReading(this.memory.merged, reading, settleMs, recordedIn(state));
     this.memory.merged = lastKnown(merged);
@@ -277,32 +377,25 @@ export class Collector {
     maxAgeMs: number,
     ctx: CallContext,
   ): Promise<Reading<RoleRecord>> {
-    const list = lastKnown(members);
-    if (list === undefined) return unknown('the cluster has no incarnation yet: its members are unknown');
-    const store = this.#ports.store(list.value.incarnation);
-    const ask = async (c: CallContext) => this.#ports.decode(await store.list(c));
-    if (this.#kept === undefined) return this.memory.roles.get(maxAgeMs, ask, ctx);
-    return this.memory.roles.getUnlessHung(
-      maxAgeMs,
-      ask,
-      ctx,
-      this.#kept.isOfThisBoot ? firstMs : ctx.deadlineMs,
-    );
+    const incarnation = lastKnown(members)?.value.incarnation;
+    if (incarnation === undefined) return noIncarnation;
+    const { roles } = this.memory;
+    const ask = this.record.asking(incarnation);
+    // The copy on disk has only what a reading has shown.
+    const ageMs = this.record.isBehind(incarnation) ? 0 : maxAgeMs;
+    if (this.#kept === undefined) return roles.get(ageMs, ask, ctx);
+    return roles.getUnlessHung(ageMs, ask, ctx, this.#kept.isOfThisBoot ? firstMs : ctx.deadlineMs);
   }
 
-  async #askPeers(
-    { identity, members, secrets, state }: Pick<BaseFacts, 'identity' | 'members' | 'secrets' | 'state'>,
-    wake: boolean,
-    ctx: CallContext,
-  ): Promise<readonly PeerAnswer[]> {
-    if (!hasPeers(this.config)) return [];
+  #others({ identity, members, state }: Sources): readonly Voter[] {
     const self = lastKnown(identity)?.value.instance;
-    const list = lastKnown(members)?.value;
-    const others = (list === undefined ? [] : askedOf(list, state)).filter((p) => p.instance !== self);
-    const key = lastKnown(secrets)?.value;
-    if (key === undefined)
-      return others.map((p) => ({ ...p, because: 'the peer key has not been read yet' }));
-    const brief = { ...ctx, deadlineMs: Math.min(ctx.deadlineMs, peerMs) };
-    return this.#ports.peers.ask(others, key, { wake }, brief);
+    const list = hasPeers(this.config) ? lastKnown(members)?.value : undefined;
+    return (list === undefined ? [] : askedOf(list, state)).filter(({ instance }) => instance !== self);
+  }
+
+  /** Undefined until the key has been read. */
+  #asking(sources: Sources): Asking | undefined {
+    const key = lastKnown(sources.secrets)?.value;
+    return key && { client: this.#ports.peers, peers: this.#others(sources), key };
   }
 }

@@ -1,4 +1,5 @@
 /** What a collector keeps from one pass to the next, and what of that outlives a reload of the configuration. */
+
 import { isDeepStrictEqual } from 'node:util';
 import { newStability, type StabilityTrack } from '../../cluster/members/stability.ts';
 import type { Tracked } from '../../failover/election/outage.ts';
@@ -12,7 +13,9 @@ import type { Known } from '../../model/reading.ts';
 import type { RoleRecord } from '../../model/roles.ts';
 import type { SecretBundle } from '../../model/secret.ts';
 import type { AgentState } from '../../model/state.ts';
+import { PeerReader } from '../../providers/peers/reader.ts';
 import { Cached } from './cache.ts';
+import { EpochEntries } from './epoch-entries.ts';
 
 export interface Listed {
   readonly number: number;
@@ -24,6 +27,8 @@ export interface Memory {
   readonly members: Cached<MemberList>;
   readonly secrets: Cached<SecretBundle>;
   readonly roles: Cached<RoleRecord>;
+  readonly epochEntries: EpochEntries;
+  readonly peers: PeerReader;
   stability: StabilityTrack;
   merged: Known<MemberList> | undefined;
   claimed: Claimed | undefined;
@@ -52,6 +57,8 @@ export const newMemory = (clock: Clock, state: AgentState, kept?: Kept): Memory 
   members: new Cached(clock, state.members),
   secrets: new Cached(clock, kept?.secrets),
   roles: new Cached(clock, kept?.roles),
+  epochEntries: new EpochEntries(),
+  peers: new PeerReader(clock),
   stability: newStability,
   merged: state.members,
   claimed: undefined,
@@ -100,7 +107,17 @@ export const keepMemory = (
     ),
   );
   // All other fields derive from the role record.
-  const kept = { ...(isStore ? memory : fresh), identity, members, stability, merged, secrets, writability };
+  const { peers } = memory;
+  const kept = {
+    ...(isStore ? memory : fresh),
+    peers,
+    identity,
+    members,
+    stability,
+    merged,
+    secrets,
+    writability,
+  };
   expire(kept);
   return kept;
 };

@@ -9,7 +9,8 @@ import type { DesiredStage } from '../../model/want.ts';
 /** Whether a step may be held back. All other steps run despite a pause or an earlier failure. */
 export const mayWait = (step: Step): boolean => step.evenPaused !== true;
 
-const held = (stage: PlannedStage, because: string, until = 'agent resume'): PlannedStage => {
+/** The stage with every step that may wait turned into a pending one. */
+export const heldBy = (stage: PlannedStage, because: string, until = 'agent resume'): PlannedStage => {
   const kept = stage.steps.filter((step) => !mayWait(step));
   const waiting = stage.steps.filter(mayWait);
   if (waiting.length === 0) return stage;
@@ -35,7 +36,7 @@ export const heldByPause = (plan: Plan, pause: PauseRecord | undefined, at: Inst
   const inForce = pauseInForce(pause, at);
   if (inForce === undefined) return plan;
   const because = `paused by ${inForce.by}: ${inForce.reason}`;
-  return { stages: plan.stages.map((stage) => held(stage, because)) };
+  return { stages: plan.stages.map((stage) => heldBy(stage, because)) };
 };
 
 /** Holds all stages but the role stages during a shutdown. Units cannot start then, which would look like bad new settings. */
@@ -44,6 +45,6 @@ export const heldByShutdown = (plan: Plan, desired: readonly DesiredStage[]): Pl
   stages: plan.stages.map((stage) =>
     desired.some(({ name, movesRoles }) => name === stage.name && movesRoles)
       ? stage
-      : held(stage, 'this host is shutting down', 'the next boot'),
+      : heldBy(stage, 'this host is shutting down', 'the next boot'),
   ),
 });

@@ -22,7 +22,10 @@ const refuseUnknown = ({ stages }: Plan, { only, from }: Selection, state: Agent
   );
 };
 
-const chosenIn = ({ stages }: Plan, { only, from }: Selection): ReadonlySet<string> => {
+export const chosenIn = (
+  stages: readonly Pick<PlannedStage, 'name' | 'dependsOn'>[],
+  { only, from }: Selection,
+): ReadonlySet<string> => {
   const onwards = new Set(from);
   // A set's iterator also visits what is added meanwhile.
   for (const name of onwards) for (const s of stages) if (s.dependsOn.includes(name)) onwards.add(s.name);
@@ -41,19 +44,23 @@ const isReady = (stage: PlannedStage, record: StageRecord | undefined): boolean 
   return record?.result === 'completed' && !steps.some(({ kind }) => kind === 'unit.start');
 };
 
-/** Narrows the plan to the selection. Throws an OperatorError (`usage`) for an unknown stage. */
-export const selected = (plan: Plan, selection: Selection, state: AgentState): Plan => {
-  refuseUnknown(plan, selection, state);
-  const chosen = chosenIn(plan, selection);
+/** Narrows the plan to the stages with these names. One that is left out already stays as it is. */
+export const leftOutBut = (plan: Plan, chosen: ReadonlySet<string>, state: AgentState): Plan => {
   const lacking = (stage: PlannedStage): readonly string[] => {
     const needed = new Set(stage.dependsOn);
     for (const name of needed)
       for (const next of plan.stages.find((s) => s.name === name)?.dependsOn ?? []) needed.add(next);
     return plan.stages
-      .filter((s) => needed.has(s.name) && !chosen.has(s.name) && !isReady(s, state.stages[s.name]))
+      .filter(
+        (s) =>
+          needed.has(s.name) &&
+          !chosen.has(s.name) &&
+          !(s.leftOut?.ready ?? isReady(s, state.stages[s.name])),
+      )
       .map(({ name }) => name);
   };
   const narrowed = (stage: PlannedStage): PlannedStage => {
+    if (stage.leftOut !== undefined) return stage;
     const lacks = chosen.has(stage.name) ? lacking(stage) : undefined;
     if (lacks?.length === 0) return stage;
     const ready = isReady(stage, state.stages[stage.name]);
@@ -61,4 +68,10 @@ export const selected = (plan: Plan, selection: Selection, state: AgentState): P
     return { ...stage, steps: stage.steps.filter((step) => !mayWait(step)), diffs: [], leftOut };
   };
   return { stages: plan.stages.map(narrowed) };
+};
+
+/** Narrows the plan to the selection. Throws an OperatorError (`usage`) for an unknown stage. */
+export const selected = (plan: Plan, selection: Selection, state: AgentState): Plan => {
+  refuseUnknown(plan, selection, state);
+  return leftOutBut(plan, chosenIn(plan.stages, selection), state);
 };

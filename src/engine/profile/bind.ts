@@ -232,7 +232,12 @@ const bound = <Options, Observed>(
     repository: profile.data?.repository?.(whole.input),
     drains: profile.data?.isDrained !== undefined,
     observe: async (base, ports, ctx) => {
-      const seen = await profile.observe(await settle(base, ports, ctx), base, ports, ctx);
+      const seen = await profile.observe(
+        await (base.earlier === undefined ? settle : settled)(base, ports, ctx),
+        base,
+        ports,
+        ctx,
+      );
       if (profile.primary !== undefined) optionsByObservation.set(seen as object, latest ?? whole);
       return seen;
     },

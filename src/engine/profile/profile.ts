@@ -59,8 +59,8 @@ export type BaseFacts = Omit<
   'observed' | 'published' | 'arbiter' | 'writability' | 'servers' | 'election'
 > & {
   /**
-   * While clients wait for a new primary: this service's observation of the pass before. Only role stages will run, so `observe`
-   * may take from it whatever they neither decide by nor change.
+   * In a pass of the roles' loop: this service's last whole observation. `observe` may take from it whatever the role stages
+   * neither decide by nor change.
    */
   readonly earlier?: unknown;
 };

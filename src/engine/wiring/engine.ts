@@ -27,9 +27,9 @@ import type { RoleStore } from '../../providers/role-store/port.ts';
 import { makeExecutors } from '../apply/executors/index.ts';
 import { applyPlan } from '../apply/run.ts';
 import type { ApplyDeps, Boundary, StepEvent } from '../apply/stage.ts';
-import type { Engine } from '../cycle/cycle-deps.ts';
 import type { CollectPorts } from '../facts/collect.ts';
 import { inspect } from '../facts/inspect.ts';
+import type { Engine } from '../pass-deps.ts';
 import { describeStep } from '../plan/describe.ts';
 import { makePlan } from '../plan/make.ts';
 import { heldByPause } from '../plan/pause.ts';
@@ -159,7 +159,7 @@ export const createEngine = (options: EngineOptions): Engine => {
       const plan = makePlan({ desired, current, state: before, at, grants, turn, watchedSince });
       return heldByPause(plan, before.pause, at);
     },
-    apply: async (plan, ctx, doing, onEnded) => {
+    apply: async (plan, ctx, { doing, ...shared } = {}) => {
       const onBoundary = await boundaries(options.env);
       const faults = onBoundary === undefined ? {} : { onBoundary };
       const onStep = (event: StepEvent): void => {
@@ -170,10 +170,12 @@ export const createEngine = (options: EngineOptions): Engine => {
         if (event.phase === 'done' && event.step.event) options.onRepaired?.(event.step.event);
       };
       const { onBug } = options;
-      const deps = { state, clock, signal: ctx.signal, random: Math.random, limit, onStep, onEnded, onBug };
-      return applyPlan(plan, executors, { ...deps, ...faults });
+      const deps = { state, clock, signal: ctx.signal, random: Math.random, limit, onStep, onBug };
+      return applyPlan(plan, executors, { ...deps, ...shared, ...faults });
     },
     state: () => state.now(),
+    saved: () => state.saved(),
+    isUnsaved: () => state.hasFailed(),
     remember: (facts) => state.update((before) => withReadings(before, facts)),
   };
 };

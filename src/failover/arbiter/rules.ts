@@ -5,6 +5,7 @@
 
 import type { SeenRecovery } from '../../model/arbiter.ts';
 import type { ArbiterOrders, Election, Outage, OutageCause } from '../../model/election.ts';
+import type { Facts } from '../../model/facts.ts';
 import type { ClaimEntry, RoleRecord, VotersEntry } from '../../model/roles.ts';
 import type { ElectionInput } from '../election/input.ts';
 import type { ServerReport } from '../role/server-report.ts';
@@ -15,12 +16,19 @@ import { banOn, trackOrders } from './orders.ts';
 import { reclaim } from './reclaim.ts';
 import { isRunning, recoveryOf, settledNow } from './recoveries.ts';
 import { successor } from './successor.ts';
+import { isBypassed, mayKeepView } from './view.ts';
 import { hasMadeWritable, hasPromoted, withoutLease } from './writable.ts';
 
 /** `top`: the highest claim. */
 type Reading = [input: RoleInput, record: RoleRecord, entry: VotersEntry, top: ClaimEntry];
 
 interface ArbiterRules {
+  // Reading.
+  /** Whether the agents move the primary without it. */
+  isBypassed(facts: Facts): boolean;
+  /** Whether the next pass may go by its answer from `askedAt`. */
+  mayKeepView(last: Facts, now: Pick<Facts, 'at' | 'claimed'>, askedAt: number): boolean;
+
   // The vote.
   /** What an operator has ordered in it, as far as any agent knows. */
   trackOrders(
@@ -97,6 +105,8 @@ interface ArbiterRules {
 }
 
 export const arbiter: ArbiterRules = {
+  isBypassed,
+  mayKeepView,
   trackOrders,
   banOn,
   isStarting,

@@ -152,7 +152,7 @@ const electionOf = (
   };
   const elects = isBackstop || skipsArbiter ? 'backstop' : 'first';
   return {
-    election: { elects, hearsPrimary: true, hasSeenPrimary: true, ...(outage ? { outage } : {}) },
+    election: { elects, hasSeenPrimary: true, ...(outage ? { outage } : {}) },
     ...(isBackstop ? { arbiter: unknown('it does not answer') } : {}),
     ...(order === undefined ? {} : { switchover: order }),
     paused: paused === true,

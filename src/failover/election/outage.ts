@@ -90,9 +90,9 @@ const isDue = (
     case 'down':
       return report?.starts !== true || input.at.mono - since >= patienceMs.starting;
     case 'silent':
-      return isSent
-        ? Math.min(forMs, input.at.mono - input.askedAt) >= patienceMs.sending
-        : forMs >= patienceMs.silent;
+      return (
+        Math.min(forMs, input.at.mono - input.askedAt) >= (isSent ? patienceMs.sending : patienceMs.silent)
+      );
     case 'hung':
       // The holder cannot tell a server that hangs from one that is only slow to accept a connection.
       return !isOwn && !isSent && forMs >= patienceMs.hung;
@@ -159,7 +159,6 @@ export const trackElection = (tracked: Tracked | undefined, snapshot: ElectionIn
   const isServed = top === opened && cause === undefined;
   const election = {
     elects,
-    hearsPrimary: votes && !seen.isOwn && top.terms?.named === true,
     hasSeenPrimary,
     announcement: trackAnnouncement(before?.announcement, snapshot, record, top),
     ...(isColdStart ? { isColdStart } : {}),
@@ -167,12 +166,9 @@ export const trackElection = (tracked: Tracked | undefined, snapshot: ElectionIn
     ...(forbidden === undefined ? {} : { forbidden }),
     ...(!isServed && { lastReports: keepReports(before?.lastReports ?? {}, snapshot, record, opened) }),
   };
+  if (cause === undefined) return { election, mono: peerOf(snapshot, top.holder.instance)?.heardAt ?? mono };
   // Time during which failover is forbidden does not count, so that the arbiter has its head start afterwards.
-  if (
-    cause === undefined ||
-    forbidden !== undefined ||
-    clusterPause(snapshot.roles, snapshot.at) !== undefined
-  )
+  if (forbidden !== undefined || clusterPause(snapshot.roles, snapshot.at) !== undefined)
     return { election, mono };
   const outage: Outage = {
     ...outageOf(before?.outage, seen, cause, tracked?.mono ?? mono),

@@ -120,8 +120,10 @@ export class Guard {
     await this.#fencer.running;
   }
 
-  /** A server that is to become writable gets its lease without waiting for the next check. */
+  /** A server that is to become writable gets its lease without waiting for the next check, nor for the next renewal after one that came too early. */
   noticePass(): void {
+    if (this.#target?.open === false && this.#lease.now === undefined)
+      this.#renewals.wake('the voters may know more now');
     this.#checks.wake('a pass has published its facts');
   }
 

@@ -163,6 +163,8 @@ const decide = (context: Context, before: UnfitSince): InSyncDecision => {
 
   const inSync = instancesOf(voters.filter(({ state }) => state === 'in-sync'));
   const inDoubt = inSync.filter((instance) => unfit.has(instance));
+  // Otherwise the primary is moving, and each note would delay that.
+  const isTimed = input.local.open || isPreparing(input) || set.muted.length > 0;
   const muteDues =
     mayShrink(context) || set.muted.length > 0 ? inDoubt.map((one) => unfit.get(one)?.due) : [];
   const dues = [...muteDues, ...lockDues.values()]
@@ -171,7 +173,9 @@ const decide = (context: Context, before: UnfitSince): InSyncDecision => {
   const onTheWay = instancesOf(voters.filter(({ state }) => state === 'muted' || state === 'leaving'));
   return {
     ...(!stays && { next: { ...next, number: set.number + 1 } }),
-    unfitSince: Object.fromEntries([...unfit].map(([instance, { since }]) => [instance, since])),
+    unfitSince: isTimed
+      ? Object.fromEntries([...unfit].map(([instance, { since }]) => [instance, since]))
+      : before,
     toLock,
     pending: [...new Set([...(dues.length > 0 ? inDoubt : []), ...onTheWay, ...aims.toReturn])],
     ...(dues.length > 0 && { due: Math.min(...dues) }),

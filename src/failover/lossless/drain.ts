@@ -90,13 +90,14 @@ const untilSent = (input: RoleInput, { primary }: VoterReports, epoch: number): 
   const hasAll = gtid.contains(unionOf(local.executed, local.retrieved), primary.executed);
   // A primary that has released its epoch disconnects no clients any more.
   const isOver = recordStatusOf(input, primary.voter.instance)?.closedEpochs.includes(epoch) === true;
-  return hasAll && (isOver || isFenced(primary, epoch))
-    ? undefined
-    : wait(
-        'the old primary has disconnected its clients, and all its transactions are here',
-        [primary.voter.instance],
-        'it is read-only',
-      );
+  if (hasAll && (isOver || isFenced(primary, epoch))) return undefined;
+  const sent = wait(
+    'the old primary has disconnected its clients, and all its transactions are here',
+    [primary.voter.instance],
+    'it is read-only',
+  );
+  // No news tells of what this server receives.
+  return hasAll ? sent : { ...sent, due: input.at.mono + 5 };
 };
 
 /** This replica's next step of draining. Undefined unless the primary is moving. */

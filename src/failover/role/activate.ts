@@ -67,12 +67,15 @@ export const decideActivation = (
   if (typeof claimed !== 'number') return claimed;
   const fence = fenceWaitOf(input, record, top, claimed);
   if (input.at.mono < fence.until) return waitForFence(input, fence);
-  if ((provedSince(input, entry, epoch) ?? Number.NEGATIVE_INFINITY) < fence.until) {
-    return wait(
+  const confirmed = provedSince(input, entry, epoch);
+  if ((confirmed ?? Number.NEGATIVE_INFINITY) < fence.until) {
+    const again = wait(
       `epoch ${epoch} is confirmed again as the highest`,
       ['the role store', 'the other voters'],
       'the confirmation must come after the previous primaries were fenced',
     );
+    // One that came too early can be repeated at once.
+    return confirmed === undefined ? again : { ...again, due: input.at.mono + 1 };
   }
   const advised = following(
     input,

@@ -7,7 +7,7 @@ import type { RolesConfig } from '../../model/config.ts';
 import type { Election, SwitchoverOrder } from '../../model/election.ts';
 import type { Exit } from '../../model/errors.ts';
 import type { MemberList } from '../../model/membership.ts';
-import type { PeerAnswer } from '../../model/peer.ts';
+import type { Confirmation, PeerAnswer } from '../../model/peer.ts';
 import type { PromotionOrder } from '../../model/promotion.ts';
 import type { Reading } from '../../model/reading.ts';
 import type { ServiceReports } from '../../model/report.ts';
@@ -126,6 +126,8 @@ export interface RoleInput {
   readonly peers: readonly PeerAnswer[];
   /** When the requests to `peers` began, monotonic ms. Without it their answers prove nothing. */
   readonly peersAsked?: number;
+  /** Absent: this pass has asked for all of `peers` itself. */
+  readonly confirmation?: Confirmation | undefined;
   readonly acknowledged?: { readonly epoch: number; readonly voters: number };
   readonly opening?: ActivationNote;
   /** Orchestrator's view. Undefined if no service on this host is an arbiter. */

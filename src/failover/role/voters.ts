@@ -109,12 +109,15 @@ export const provedByVoters = (input: RoleInput, entry: VotersEntry, epoch: numb
 
 /**
  * The time of the proof that no epoch is above this one, the record's highest. A store with consistent reads proves that
- * itself. With SSM the voters must, because an entry may be missing from its answers for a long time (the record rule).
+ * itself. With SSM the voters must, because an entry may be missing from its answers for a long time (the record rule). Answers that
+ * were kept from earlier requests never count.
  */
-export const provedSince = (input: RoleInput, entry: VotersEntry, epoch: number): number | undefined =>
-  input.roles.kind === 'known' && input.roleStore !== 'ssm'
-    ? input.roles.at.mono
-    : provedByVoters(input, entry, epoch);
+export const provedSince = (input: RoleInput, entry: VotersEntry, epoch: number): number | undefined => {
+  const { roles, roleStore, confirmation } = input;
+  if (roles.kind === 'known' && roleStore !== 'ssm') return roles.at.mono;
+  const own = confirmation && { peers: confirmation.peers, peersAsked: confirmation.asked };
+  return provedByVoters({ ...input, ...own }, entry, epoch);
+};
 
 export const isGone = (input: Pick<RoleInput, 'members'>, instance: string): boolean =>
   input.members.kind === 'known' &&

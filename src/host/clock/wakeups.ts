@@ -4,12 +4,13 @@ import type { Clock } from './port.ts';
 export class Wakeups {
   #reasons = new Set<string>();
   #ring: (() => void) | undefined;
-  /** A wake-up has come since the last wait of either kind. */
-  #isNew = false;
   readonly #clock: Clock;
+  readonly #onWake: (() => void) | undefined;
   #busySince: number | undefined;
 
-  constructor(clock: Clock) {
+  /** `onWake`: for another loop that every wake-up concerns too. */
+  constructor(clock: Clock, onWake?: () => void) {
+    this.#onWake = onWake;
     this.#clock = clock;
     this.#busySince = clock.now().mono;
   }
@@ -20,8 +21,13 @@ export class Wakeups {
   }
 
   wake(because: string): void {
+    this.#onWake?.();
+    this.wakeAlone(because);
+  }
+
+  /** Leaves the other loop out. */
+  wakeAlone(because: string): void {
     this.#reasons.add(because);
-    this.#isNew = true;
     this.#ring?.();
   }
 
@@ -31,17 +37,10 @@ export class Wakeups {
       this.#busySince = undefined;
       await this.#sleep(ms, signal);
     }
-    this.#isNew = false;
     this.#busySince = this.#clock.now().mono;
     const reasons = [...this.#reasons];
     this.#reasons.clear();
     return reasons;
-  }
-
-  /** Like `wait`, for use during a cycle. The reasons are kept, so the next cycle still begins at once. */
-  async overhear(ms: number, signal: AbortSignal): Promise<void> {
-    if (!this.#isNew && !signal.aborted) await this.#sleep(ms, signal);
-    this.#isNew = false;
   }
 
   async #sleep(ms: number, signal: AbortSignal): Promise<void> {

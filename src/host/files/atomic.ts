@@ -58,7 +58,11 @@ const writeNew = async (
   permissions: FilePermissions,
 ): Promise<void> => {
   const flags = constants.O_WRONLY | constants.O_CREAT | constants.O_EXCL | constants.O_NOFOLLOW;
-  const handle = await open(temporary, flags, 0o600);
+  const handle = await open(temporary, flags, 0o600).catch(async (error: unknown) => {
+    if (codeOf(error) !== 'EEXIST') throw error;
+    await unlink(temporary);
+    return open(temporary, flags, 0o600);
+  });
   try {
     await setPermissions(handle, permissions);
     await handle.writeFile(content);
@@ -80,7 +84,6 @@ export const replaceFile = async (
   await mkdir(dirname(path), { recursive: true });
   await atEntry(path, async (real) => {
     const temporary = temporaryName(real);
-    await removeIfThere(temporary);
     try {
       await writeNew(temporary, content, permissions);
       await rename(temporary, real);

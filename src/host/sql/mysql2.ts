@@ -13,6 +13,7 @@ import { hasSecret, Secret, type Text } from '../../model/secret.ts';
 import type { Clock } from '../clock/port.ts';
 import { reveal } from '../reveal.ts';
 import { causeOf, connectError, statementError, timeoutError } from './errors.ts';
+import { type Connector, KeptConnections } from './kept.ts';
 import type { Row, Session, Sql, SqlEndpoint } from './port.ts';
 import { fromAddress, unverified, verified } from './tls.ts';
 
@@ -75,7 +76,12 @@ const logIn = async (
 const hasFault = (error: unknown, fault: ProviderError['fault']): boolean =>
   error instanceof ProviderError && error.fault === fault;
 
-const logInByAdminPort = async (socket: string, path: string, ctx: CallContext): Promise<Connection> => {
+const logInByAdminPort = async (
+  socket: string,
+  path: string,
+  ctx: CallContext,
+  more: ConnectionOptions,
+): Promise<Connection> => {
   const login = parseAdminLogin(await readFile(path, 'utf8').catch(() => ''));
   let refusal: unknown = new ProviderError('unreachable', `the server at ${socket} has no admin port`, '');
   if (login?.socket !== socket) throw refusal;
@@ -83,7 +89,10 @@ const logInByAdminPort = async (socket: string, path: string, ctx: CallContext):
   for (const password of login.passwords) {
     const credential = { username: adminUser, password: new Secret(path, '', password) };
     try {
-      return await logIn({ host, port, credential }, ctx, fromAddress(adminClientAddress, host, port));
+      return await logIn({ host, port, credential }, ctx, {
+        ...more,
+        ...fromAddress(adminClientAddress, host, port),
+      });
     } catch (error) {
       if (!hasFault(error, 'denied')) throw error;
       refusal = error;
@@ -97,14 +106,15 @@ const connect = async (
   endpoint: SqlEndpoint,
   ctx: CallContext,
   loginPath = adminLoginPath,
+  more: ConnectionOptions = {},
 ): Promise<Connection> => {
-  if (!('socket' in endpoint) || endpoint.user !== undefined) return logIn(endpoint, ctx);
-  if (endpoint.byAdminPort) return logInByAdminPort(endpoint.socket, loginPath, ctx);
+  if (!('socket' in endpoint) || endpoint.user !== undefined) return logIn(endpoint, ctx, more);
+  if (endpoint.byAdminPort) return logInByAdminPort(endpoint.socket, loginPath, ctx, more);
   try {
-    return await logIn(endpoint, ctx);
+    return await logIn(endpoint, ctx, more);
   } catch (error) {
     if (!hasFault(error, 'throttled')) throw error;
-    return logInByAdminPort(endpoint.socket, loginPath, ctx).catch(() => Promise.reject(error));
+    return logInByAdminPort(endpoint.socket, loginPath, ctx, more).catch(() => Promise.reject(error));
   }
 };
 
@@ -155,13 +165,46 @@ const talk = async (
   }
 };
 
+/** For a `kept` endpoint: all statements in one request. */
+const readTogether = (
+  kept: KeptConnections<Connection>,
+  endpoint: SqlEndpoint,
+  statements: readonly Text[],
+  ctx: CallContext,
+  loginPath: string,
+): Promise<readonly (readonly Row[])[]> => {
+  const connector: Connector<Connection> = {
+    open: async () =>
+      (await connect(endpoint, ctx, loginPath, { multipleStatements: true })).on('error', () => undefined),
+    close: (connection) =>
+      ctx.signal.aborted ? connection.destroy() : void connection.end().catch(() => connection.destroy()),
+  };
+  // Without autocommit, the next reading would see the same snapshot.
+  const together = [
+    `SET ${withoutTimeouts}, autocommit = 1`,
+    ...statements.flatMap((statement) => ['; ', ...statement]),
+  ];
+  return kept.use(JSON.stringify(endpoint), connector, ctx.signal, async (connection) => {
+    const [answers] = await connection.query(reveal(together)).catch((error: unknown) => {
+      throw statementError(endpoint, statements[0] ?? [], error);
+    });
+    return (answers as readonly (readonly Row[])[]).slice(1).map((rows) => rows.map((row) => ({ ...row })));
+  });
+};
+
 /** One deadline for connecting and all statements together. */
-export const mysql2Sql = (clock: Clock, loginPath = adminLoginPath): Sql => ({
+export const mysql2Sql = (
+  clock: Clock,
+  loginPath = adminLoginPath,
+  kept = new KeptConnections<Connection>(),
+): Sql => ({
   async query(endpoint, statements, ctx, harmless) {
     const started = clock.now().mono;
     try {
       return await withDeadline(ctx, (signal) =>
-        talk(endpoint, statements, { ...ctx, signal }, harmless, loginPath),
+        'socket' in endpoint && endpoint.kept
+          ? readTogether(kept, endpoint, statements, { ...ctx, signal }, loginPath)
+          : talk(endpoint, statements, { ...ctx, signal }, harmless, loginPath),
       );
     } catch (error) {
       if (error instanceof DeadlineExceeded) throw timeoutError(endpoint, clock.now().mono - started);

@@ -20,6 +20,8 @@ export type SqlEndpoint =
       readonly keepsReadOnly?: true;
       /** For MariaDB and MySQL: by the admin port at once, and not only after the socket has refused. */
       readonly byAdminPort?: boolean;
+      /** The statements only read, and each returns rows. So they may use a connection that a call just before has opened. */
+      readonly kept?: boolean;
     })
   | {
       /** Absent: MySQL's. */
@@ -32,7 +34,7 @@ export type SqlEndpoint =
 
 export type Row = { readonly [column: string]: string | number | null };
 
-/** One short-lived connection per call. Errors are ProviderError with the server's code in the message. */
+/** One short-lived connection per call, unless it is `kept`. Errors are ProviderError with the server's code in the message. */
 export interface Sql {
   /** Each statement's rows, in order. A statement that fails with an error number in `harmless` has none. */
   query(

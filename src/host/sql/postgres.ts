@@ -8,6 +8,7 @@ import { ProviderError } from '../../model/errors.ts';
 import { hasTransactionTimeout, superuserSession, withoutTimeouts } from '../../model/postgresql-session.ts';
 import { Secret, type Text, withoutSecrets } from '../../model/secret.ts';
 import { reveal } from '../reveal.ts';
+import { KeptConnections } from './kept.ts';
 import type { Row, Sql, SqlEndpoint } from './port.ts';
 
 type ServerError = { readonly code?: string; readonly severity?: string };
@@ -62,19 +63,17 @@ const rowsOf = async (client: Client, statement: Text, tries = 3): Promise<reado
   }
 };
 
-/** The connection ends with the work, or when the signal aborts. */
-export const withClient = async <T>(
-  config: ClientConfig,
-  signal: AbortSignal,
-  work: (client: Client) => Promise<T>,
-): Promise<T> => {
+const destroy = (client: Client): void => void client.connection.stream.destroy();
+
+/** The signal ends only the login. */
+const logIn = async (config: ClientConfig, signal: AbortSignal): Promise<Client> => {
   const { default: pg } = await import('pg');
   signal.throwIfAborted();
   const client = new pg.Client({ application_name: 'hostkeel', ...config });
   // An error between two statements must fail the next statement, not crash the process.
   client.on('error', () => undefined);
-  const destroy = (): void => void client.connection.stream.destroy();
-  signal.addEventListener('abort', destroy, { once: true });
+  const giveUp = (): void => destroy(client);
+  signal.addEventListener('abort', giveUp, { once: true });
   let major: number | undefined;
   client.connection.on('parameterStatus', ({ parameterName, parameterValue }: ParameterStatus) => {
     if (parameterName === 'server_version') major = Number.parseInt(parameterValue, 10);
@@ -83,12 +82,31 @@ export const withClient = async <T>(
     await client.connect();
     if (config.options?.endsWith(withoutTimeouts()) && hasTransactionTimeout(major))
       await client.query('SET transaction_timeout = 0');
+    return client;
+  } catch (error) {
+    giveUp();
+    throw error;
+  } finally {
+    signal.removeEventListener('abort', giveUp);
+  }
+};
+
+/** The connection ends with the work, or when the signal aborts. */
+export const withClient = async <T>(
+  config: ClientConfig,
+  signal: AbortSignal,
+  work: (client: Client) => Promise<T>,
+): Promise<T> => {
+  const client = await logIn(config, signal);
+  const end = (): void => destroy(client);
+  signal.addEventListener('abort', end, { once: true });
+  try {
     const result = await work(client);
     await client.end();
     return result;
   } finally {
-    signal.removeEventListener('abort', destroy);
-    destroy();
+    signal.removeEventListener('abort', end);
+    end();
   }
 };
 
@@ -104,13 +122,27 @@ const replyAsStandby = (stream: CopyStream, replies: readonly string[]): void =>
     stream.endCopyFrom();
   });
 
-const talk = (endpoint: SqlEndpoint, statements: readonly Text[], signal: AbortSignal) =>
-  withClient({ ...configOf(endpoint), types: { getTypeParser: () => String } }, signal, async (client) => {
+const talk = (
+  endpoint: SqlEndpoint,
+  statements: readonly Text[],
+  signal: AbortSignal,
+  kept: KeptConnections<Client>,
+) => {
+  const config = { ...configOf(endpoint), types: { getTypeParser: () => String } };
+  const ask = async (client: Client) => {
     if ('replies' in endpoint) replyAsStandby(client.connection as CopyStream, endpoint.replies);
     const answers: (readonly Row[])[] = [];
     for (const statement of statements) answers.push(await rowsOf(client, statement));
     return answers;
-  });
+  };
+  if (!('socket' in endpoint && endpoint.kept)) return withClient(config, signal, ask);
+  // The driver destroys a connection that is in a statement.
+  const connector = {
+    open: () => logIn(config, signal),
+    close: (client: Client) => void client.end().catch(() => undefined),
+  };
+  return kept.use(JSON.stringify(endpoint), connector, signal, ask);
+};
 
 /** By SQLSTATE. An error without one is the socket's. */
 export const faultOf = (error: unknown): ProviderError['fault'] => {
@@ -124,11 +156,11 @@ export const faultOf = (error: unknown): ProviderError['fault'] => {
 };
 
 /** Answers for PostgreSQL's endpoints, and leaves the rest to `other`. */
-export const withPostgres = (other: Sql): Sql => ({
+export const withPostgres = (other: Sql, kept = new KeptConnections<Client>()): Sql => ({
   async query(endpoint, statements, ctx, harmless) {
     if ('socket' in endpoint ? Number.isNaN(portOf(endpoint.socket)) : endpoint.protocol !== 'postgresql')
       return other.query(endpoint, statements, ctx, harmless);
-    return withDeadline(ctx, (signal) => talk(endpoint, statements, signal)).catch((error: unknown) => {
+    return withDeadline(ctx, (signal) => talk(endpoint, statements, signal, kept)).catch((error: unknown) => {
       if (ctx.signal.aborted) throw error;
       const secrets = statements.flat().filter((part) => part instanceof Secret);
       const message = `PostgreSQL: ${withoutSecrets(messageOf(error), secrets)}`;

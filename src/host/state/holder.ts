@@ -10,6 +10,8 @@ export interface StateHolder {
   readonly now: () => AgentState;
   /** The state that is on disk. Only this may be reported to other agents. */
   readonly saved: () => AgentState;
+  /** Whether the last attempt to save has failed. */
+  readonly hasFailed: () => boolean;
   readonly update: (change: Change) => Promise<void>;
   /** Changes the state in memory. The next `update` saves it. */
   readonly amend: (change: Change) => void;
@@ -19,13 +21,19 @@ export interface StateHolder {
 export const stateHolder = (store: StateStore, initial: AgentState): StateHolder => {
   let state = initial;
   let saved = initial;
+  let hasFailed = false;
   let running: Promise<void> | undefined;
   let next: Promise<void> | undefined;
 
   const save = async (): Promise<void> => {
     const snapshot = state;
+    hasFailed &&= !isDeepStrictEqual(snapshot, saved);
     if (isDeepStrictEqual(snapshot, saved)) return;
-    await store.save(snapshot);
+    await store.save(snapshot).catch((error: unknown) => {
+      hasFailed = true;
+      throw error;
+    });
+    hasFailed = false;
     saved = snapshot;
   };
   const run = (): Promise<void> => {
@@ -49,6 +57,7 @@ export const stateHolder = (store: StateStore, initial: AgentState): StateHolder
   return {
     now: () => state,
     saved: () => saved,
+    hasFailed: () => hasFailed,
     update(change) {
       state = change(state);
       return queue();

@@ -2,12 +2,14 @@
  * Reads over the bus what `systemctl show` would print, without a process. Whatever goes wrong here, systemctl
  * is asked instead, so its messages and remedies stay the only ones.
  */
+
 import { budget, withDeadline } from '../../lib/deadline.ts';
 import type { CallContext } from '../../model/call.ts';
 import type { UnitCommands } from '../../model/units.ts';
 import type { Clock } from '../clock/port.ts';
 import type { Bus } from './bus.ts';
 import type { Call, Value } from './bus-wire.ts';
+import type { Units } from './port.ts';
 import { loadOf, type Shown, shownOf } from './show.ts';
 
 /** Reads all of the named units. */
@@ -114,3 +116,12 @@ const byBus =
 
 export const showByBus = byBus(shownBy);
 export const commandsByBus = byBus(commandsBy);
+
+/** A start that was active before has not ended in between, if it is active afterwards with the same id. */
+export const isActiveByBus =
+  (bus: Bus): NonNullable<Units['isActiveAs']> =>
+  (unit, invocation, ctx) =>
+    withDeadline({ ...ctx, deadlineMs: Math.min(ctx.deadlineMs, busMs) }, async (signal) => {
+      const [active, id] = await bus(gets(unit, of('Unit', 'ActiveState', 'InvocationID')), signal);
+      return active === 'active' && id === invocation;
+    }).catch(() => false);

@@ -21,6 +21,8 @@ export interface LogSearch {
 export interface Units {
   /** All of them in one call. A name that systemd does not know has `load: 'not-found'`. */
   states(names: readonly string[], ctx: CallContext): Promise<readonly UnitState[]>;
+  /** Whether that start of the unit is still active, at a fraction of the cost of its state. False if that is not known. */
+  isActiveAs?(unit: string, invocation: string, ctx: CallContext): Promise<boolean>;
   /** Reads all units in one call, as systemd has loaded them, with their drop-ins. */
   commands(names: readonly string[], ctx: CallContext): Promise<readonly UnitCommands[]>;
   /** Starts, stops, …: enqueued with --no-block and awaited by its result. */

@@ -99,6 +99,7 @@ export const shareQueries = (units: Units, clock: Pick<Clock, 'now'>): SharedUni
     disable: around(units.disable.bind(units)),
     daemonReload: around(units.daemonReload.bind(units)),
     journal: units.journal.bind(units),
+    ...(units.isActiveAs && { isActiveAs: units.isActiveAs.bind(units) }),
     ...(units.lastLogged && { lastLogged: units.lastLogged.bind(units) }),
     ...(units.endBefore && { endBefore: units.endBefore.bind(units) }),
   };

@@ -4,7 +4,7 @@ import type { Clock } from '../clock/port.ts';
 import { succeeded } from '../processes/failed.ts';
 import type { Processes } from '../processes/port.ts';
 import type { Bus } from './bus.ts';
-import { commandsByBus, showByBus } from './bus-show.ts';
+import { commandsByBus, isActiveByBus, showByBus } from './bus-show.ts';
 import { showCommands } from './commands.ts';
 import { endBeforeBy } from './ends.ts';
 import { runJob, type Verb } from './job.ts';
@@ -61,6 +61,7 @@ export const systemdUnits = (processes: Processes, clock: Clock, bus?: Bus): Uni
     runJob({ systemctl, show: shown, clock, journal }, verb, unit, ctx);
   return {
     states: async (names, ctx) => (await shown(names, ctx)).map(({ state }) => state),
+    ...(bus && { isActiveAs: isActiveByBus(bus) }),
     commands: commandsByBus(bus, clock, (names, ctx) => showCommands(systemctl, names, ctx)),
     start: job('start'),
     stop: job('stop'),

@@ -51,7 +51,7 @@ interface Exchange {
 /** Sends one request, in a form that older agents understand too. */
 const send = async (
   { http, port, asker }: Required<HttpPeersOptions>,
-  { peer, key, wake, lease, look, events }: Question,
+  { peer, key, wake, lease, look, events, after }: Question,
   ctx: CallContext,
 ): Promise<Exchange> => {
   const nonce = randomId();
@@ -60,6 +60,7 @@ const send = async (
     ...(lease !== undefined && { lease: String(lease) }),
     ...(look && { look: 'yes' }),
     ...(events !== undefined && { events }),
+    ...(after !== undefined && { after }),
     ...(wake && { wake: 'yes' }),
   });
   const challenge = asker.challenges.get(peer.address) ?? noChallenge;
@@ -121,7 +122,7 @@ const askOne = async (
  * agent answers from memory. The request itself keeps its full deadline, so that a slow peer is noticed again.
  */
 const unreachableWaitMs = 300;
-/** The same for a pass, after two timeouts in a row. A failover takes a dozen passes. */
+/** The same for a pass, after two timeouts in a row. */
 const goneMs = 30;
 
 /** The errors for a host without power, once ARP has given up. A host that refuses the connection is up. */
@@ -169,7 +170,7 @@ export const createHttpPeers = ({ http, port, asker = newAsker() }: HttpPeersOpt
     const misses = unanswered.get(instance)?.misses ?? 0;
     const isPass = question.lease === undefined && question.look === undefined;
     const asked = askInFull(question, ctx);
-    if (misses === 0) return asked;
+    if (misses === 0 || question.follows) return asked;
     const waitMs = isPass && misses > 1 ? goneMs : unreachableWaitMs;
     // It may reject after the caller has stopped waiting for it.
     asked.catch(() => undefined);

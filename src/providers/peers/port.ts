@@ -12,6 +12,10 @@ export interface PeerQuestion {
   readonly look?: true;
   /** The digest of the asker's event log. The peer adds its own log if that differs. */
   readonly events?: string;
+  /** Asks for `news`. The peer holds the request while this is the id of its latest. */
+  readonly after?: string;
+  /** No caller waits for the answer, so it has its whole deadline even from a peer that was silent. */
+  readonly follows?: true;
 }
 
 /** Asks other agents. Requests and answers are authenticated by the secret's key `peer`. */

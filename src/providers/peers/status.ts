@@ -60,6 +60,14 @@ const isConfiguration: Check = (v) =>
 const areForecasts: Check = (v) =>
   Array.isArray(v) && v.every((one) => hasTexts(one, 'because') && isAbsentOr(isText)(one.remedy));
 
+const isRecord: Check = (v) =>
+  isFields(v) &&
+  isText(v.store) &&
+  Array.isArray(v.entries) &&
+  v.entries.every((one) => hasTexts(one, 'key', 'value'));
+const isNews: Check = (v) =>
+  isFields(v) && isText(v.run) && isCount(v.number) && isCount(v.heldMs) && isAbsentOr(isRecord)(v.record);
+
 /** Fields that are only displayed. An invalid one is dropped, and the rest of the answer still counts. */
 const shown: { readonly [K in 'about' | 'reasons' | 'serving']: Check } = {
   about: (v) =>
@@ -136,6 +144,7 @@ const fields: { readonly [K in Exclude<keyof PeerStatus, keyof typeof shown>]-?:
   events: () => true,
   rollout: isAbsentOr(isRollout),
   volumes: isAbsentOr((v) => Array.isArray(v) && v.every(isVolume)),
+  news: isAbsentOr(isNews),
   effects: (v) => v === undefined || isEffects(v),
   governor: (v) => v === undefined || isGovernor(v),
   services: (v) => isFields(v) && Object.values(v).every(isFields),

@@ -2,6 +2,7 @@
  * Adds `instance_metadata` to a profile. The rule is a drop-in of its own, which systemd applies to a running unit when it
  * reloads. So it never restarts a server.
  */
+
 import { dirname } from 'node:path';
 import { serviceReport } from '../../cluster/reports/service.ts';
 import type { Profile, ProfileInput } from '../../engine/profile/profile.ts';
@@ -10,6 +11,7 @@ import { denyMetadata, type MetadataDecision, metadataDropIn } from '../../model
 import { isUnobserved } from '../../model/report.ts';
 import type { DesiredStage, FileWant } from '../../model/want.ts';
 import { textFile } from './desired-files.ts';
+import { earlierIn } from './observe.ts';
 
 export interface MetadataRules<Options, Observed> {
   /** The unit of the server, if there is one. */
@@ -97,8 +99,10 @@ export const withMetadataRules = <Options, Observed extends object>(
     observe: async (input, base, ports, ctx) => {
       const seen = await profile.observe(input, base, ports, ctx);
       const unit = unitOf(input, seen);
-      const exists =
-        unit !== undefined && (await ports.files.exists(metadataDropIn(unit)).catch(() => false));
+      const earlier = earlierIn<{ readonly hasMetadataDropIn?: true }>(base);
+      const exists = earlier
+        ? earlier.hasMetadataDropIn
+        : unit !== undefined && (await ports.files.exists(metadataDropIn(unit)).catch(() => false));
       return exists ? { ...seen, hasMetadataDropIn: true } : seen;
     },
     desired: (input, facts, seen) => {

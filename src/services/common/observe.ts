@@ -51,6 +51,19 @@ export const unitOf = async (units: Units, name: string, ctx: CallContext): Prom
   return state;
 };
 
+/** For a pass of the roles: `earlier`, if that start is still active. */
+export const unitAgain = async (
+  units: Units,
+  name: string,
+  earlier: Reading<UnitState> | undefined,
+  ctx: CallContext,
+): Promise<UnitState> => {
+  const state = earlier?.kind === 'known' && earlier.value.active === 'active' ? earlier.value : undefined;
+  return state?.name === name && (await units.isActiveAs?.(name, state.invocation, ctx))
+    ? state
+    : unitOf(units, name, ctx);
+};
+
 /** A service's process as it was started. Its options may have changed since. */
 export interface Started<P extends ListenOptions> {
   readonly unit: Reading<UnitState>;

@@ -45,3 +45,5 @@ export const rootFile = (path: string, content: FileWant['content'], because: st
   content,
   because,
 });
+
+export const withConsent = (want: DoWant): DoWant => ({ ...want, step: { ...want.step, withConsent: true } });

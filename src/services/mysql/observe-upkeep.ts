@@ -34,13 +34,13 @@ const fields = [
 
 type Upkeep = Pick<Observed, (typeof fields)[number]>;
 
-/** The observation of the pass before, if this pass may take from it: the same start of a member's server has answered both times. */
-export const earlierOf = (base: BaseFacts, now: Pick<Observed, 'unit' | 'server'>): Observed | undefined => {
+/** The last whole observation, if a pass of the roles may take from it: this start of a member's server has answered it. */
+export const earlierOf = (base: BaseFacts, unit: Observed['unit']): Observed | undefined => {
   const earlier = earlierIn<Observed>(base);
-  if (earlier?.server.kind !== 'known' || now.server.kind !== 'known') return undefined;
+  if (earlier?.server.kind !== 'known' || unit.kind !== 'known') return undefined;
   const marker = lastKnown(earlier.datadir)?.value.marker;
   const isSameStart =
-    now.unit.kind === 'known' && now.unit.value.invocation === lastKnown(earlier.unit)?.value.invocation;
+    unit.value.active === 'active' && unit.value.invocation === lastKnown(earlier.unit)?.value.invocation;
   return marker?.kind === 'ok' && marker.value.decided && isSameStart ? earlier : undefined;
 };
 

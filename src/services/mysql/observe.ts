@@ -6,7 +6,7 @@ import type { CallContext } from '../../model/call.ts';
 import { ProviderError } from '../../model/errors.ts';
 import { holdPath } from '../../model/places.ts';
 import { known, lastKnown, type Reading, unknown } from '../../model/reading.ts';
-import { attempt, unitOf, withinAfterStartup } from '../common/observe.ts';
+import { attempt, earlierIn, unitAgain, unitOf, withinAfterStartup } from '../common/observe.ts';
 import { isUnattached } from '../common/replication/notes.ts';
 import { memberSql } from './accounts/client.ts';
 import {
@@ -19,13 +19,13 @@ import {
 import { removingUnit } from './datadir/desired/removal.ts';
 import { observeIndexes } from './datadir/indexes.ts';
 import { isFetched } from './datadir/marker.ts';
-import { observeDatadir } from './datadir/observe-datadir.ts';
+import { observeDatadir, observeDatadirAgain } from './datadir/observe-datadir.ts';
 import type { Dialect } from './dialect/dialect.ts';
 import { chooseDialect, dialects } from './dialect/index.ts';
 import { isPortTaken } from './observe-host.ts';
 import { earlierOf, observeUpkeep, upkeepIn } from './observe-upkeep.ts';
-import type { Observed, ServerState } from './observed.ts';
-import { type MysqlOptions, packagesOf } from './options.ts';
+import type { DatadirState, Observed, ServerState } from './observed.ts';
+import { hasOrchestrator, type MysqlOptions, packagesOf } from './options.ts';
 import { observeTurn } from './readers/observe.ts';
 import { observeKilledCommits } from './rejoin/killed-commits.ts';
 import { observeCrash } from './rejoin/observe-crash.ts';
@@ -108,6 +108,9 @@ const withSettings = async (
   return settings === undefined ? server : known({ ...server.value, settings }, server.at);
 };
 
+const copyToolIn = ({ hasCopyTool }: Observed): Pick<Observed, 'hasCopyTool'> =>
+  hasCopyTool === undefined ? {} : { hasCopyTool };
+
 const copiesSeen = async (
   { service, options }: ProfileInput<MysqlOptions>,
   base: BaseFacts,
@@ -151,7 +154,16 @@ const observeLockout = async (
   const isHolder = record !== undefined && lastActivated(record)?.holder.server === marker.server;
   const users = isHolder ? replicationUsers(base, server) : undefined;
   const lockout = await attempt(base.at, () =>
-    readLockout(sql, { dialect: dialect.name, socket, users }, ctx),
+    readLockout(
+      sql,
+      {
+        dialect: dialect.name,
+        socket,
+        users,
+        kept: earlierIn(base) !== undefined && server.connections?.isFull === false,
+      },
+      ctx,
+    ),
   );
   return lockout.kind === 'known' ? { lockout: lockout.value } : {};
 };
@@ -167,6 +179,51 @@ const watch = (
   return { watchedSince: watchedSince(sql, socket, dialect, reading) };
 };
 
+/** Reads the unit, the data directory and the server. `earlier`: set if this pass takes all else from that observation. */
+const observeServer = async (
+  { options }: ProfileInput<MysqlOptions>,
+  base: BaseFacts,
+  ports: ServicePorts,
+  ctx: CallContext,
+) => {
+  const last = earlierIn<Observed>(base);
+  const { dialect, installed } =
+    last?.server.kind === 'known'
+      ? { dialect: dialects[last.dialect], installed: last.installed }
+      : await observedDialect(ports, options);
+  const unit = await attempt(base.at, () => unitAgain(ports.units, dialect.unit, last?.unit, ctx));
+  const before = earlierOf(base, unit);
+  // A server that runs outside its unit still counts: its answer decides whether it must be fenced.
+  const run = {
+    socket: options.socket,
+    start: lastKnown(unit)?.value.invocation ?? '',
+    boot: base.host.bootId,
+  };
+  const readDatadir = (earlier?: DatadirState) =>
+    attempt(base.at, () =>
+      earlier
+        ? observeDatadirAgain(ports.files, options.datadir, earlier)
+        : observeDatadir(ports.files, options.datadir),
+    );
+  const datadir = await readDatadir(before && lastKnown(before.datadir)?.value);
+  const asking = readServerState(ports, dialect, run, ctx, before && lastKnown(before.server)?.value);
+  const reading = { sql: ports.sql, socket: options.socket, dialect, now: base.at.mono };
+  const server = await attempt(base.at, async () => withStandstill(await asking, reading, ctx));
+  const isFull = await asking.then(({ semiSync }) => semiSync?.connectionsFull === true, isThrottled);
+  const earlier = server.kind === 'known' ? before : undefined;
+  // The newest binary log matters once the server has crashed.
+  return {
+    dialect,
+    installed,
+    unit,
+    datadir: before && !earlier ? await readDatadir() : datadir,
+    server,
+    isFull,
+    run,
+    earlier,
+  };
+};
+
 /** One full observation of the server. Never throws. */
 export const observe = async (
   input: ProfileInput<MysqlOptions>,
@@ -178,22 +235,13 @@ export const observe = async (
   const ctx = bounded(outer);
   // Before the server, so that a step that has ended is seen with its effect.
   const upgrade = await observeUpgrade(input.service, base, ports, ctx);
-  const { dialect, installed } = await observedDialect(ports, options);
-  const [unit, datadir] = await Promise.all([
-    attempt(base.at, () => unitOf(ports.units, dialect.unit, ctx)),
-    attempt(base.at, () => observeDatadir(ports.files, options.datadir)),
-  ]);
+  const { dialect, installed, unit, datadir, server, isFull, run, earlier } = await observeServer(
+    input,
+    base,
+    ports,
+    ctx,
+  );
   const stopped = unit.kind === 'known' && !['active', 'reloading'].includes(unit.value.active);
-  // A server that runs outside its unit still counts: its answer decides whether it must be fenced.
-  const run = {
-    socket: options.socket,
-    start: lastKnown(unit)?.value.invocation ?? '',
-    boot: base.host.bootId,
-  };
-  const asking = readServerState(ports, dialect, run, ctx);
-  const reading = { sql: ports.sql, socket: options.socket, dialect, now: base.at.mono };
-  const server = await attempt(base.at, async () => withStandstill(await asking, reading, ctx));
-  const isFull = await asking.then(({ semiSync }) => semiSync?.connectionsFull === true, isThrottled);
   const because = stopped ? `${dialect.unit} is ${unit.value.active}` : undefined;
   const isDown = unit.kind === 'known' && ['inactive', 'failed'].includes(unit.value.active);
   const isTaken = isDown && server.kind === 'unknown' && (await isPortTaken(ports.files, options.port));
@@ -203,18 +251,19 @@ export const observe = async (
   const replication = server.kind === 'known' ? server.value.replication : undefined;
   const toMembers = { ...ports, sql: memberSql(ports, base.peers) };
   const isMember = marker?.kind === 'ok' && marker.value.decided;
-  const earlier = earlierOf(base, { unit, server });
   const tls = earlier ? earlier.tls : await observeTls(input, base, ports.files, { dialect, isMember });
   const asked = { dialect: dialect.name, socket: options.socket, replication };
   const [whole, copies, removing, blockers, applierBlockers, hold] = await Promise.all([
     server.kind === 'unknown' && because !== undefined
       ? unknown<ServerState>(because)
       : withSettings(input, base, ports, { dialect, unit, datadir, server, ...(tls && { tls }) }, ctx),
-    copiesSeen(input, base, toMembers, dialect, datadir, ctx),
+    earlier && base.rebuild === undefined
+      ? copyToolIn(earlier)
+      : copiesSeen(input, base, toMembers, dialect, datadir, ctx),
     kept !== undefined && isRemoving(ports, input.service, ctx),
     observeBlockers(base, ports, asked, ctx),
     observeApplierBlockers(base, ports, asked, ctx),
-    observeHold(ports),
+    hasOrchestrator(input.config) ? observeHold(ports) : {},
   ]);
   return {
     dialect: dialect.name,

@@ -47,9 +47,14 @@ export const readBasicState = async (
   dialect: Dialect,
   socket: string,
   ctx: CallContext,
+  kept = false,
 ): Promise<ServerState & { readonly tables: ReadonlySet<string> }> => {
   const questions = [dialect.replicationQuery, tablesQuery, ...dialect.questions];
-  const all = await sql.query({ socket }, [...questions, ...connectionsQuestions], ctx);
+  const all = await sql.query(
+    { socket, ...(kept && { kept }) },
+    [...questions, ...connectionsQuestions],
+    ctx,
+  );
   const [channels = [], names = [], ...answers] = all.slice(0, questions.length);
   const connections = readConnections(all.slice(questions.length));
   const replication = dialect.readReplication(
@@ -67,18 +72,23 @@ export const readBasicState = async (
   };
 };
 
-/** Also reads semi-synchronous replication and the agent's own tables. Rejects when the server does not answer. */
+/**
+ * Also reads semi-synchronous replication and the agent's own tables. Rejects when the server does not answer. `earlier`: for a pass of
+ * the roles. It keeps its connection, unless that may be the server's last, and does not ask for plugins again.
+ */
 export const readServerState = async (
   ports: Pick<ServicePorts, 'sql'>,
   dialect: Dialect,
   { socket, ...run }: Omit<Run, 'source' | 'isDamaged'> & { readonly socket: string },
   ctx: CallContext,
+  earlier?: ServerState,
 ): Promise<ServerState> => {
-  const { tables, ...server } = await readBasicState(ports, dialect, socket, ctx);
+  const kept = earlier?.connections?.isFull === false;
+  const { tables, ...server } = await readBasicState(ports, dialect, socket, ctx, kept);
   const own = Object.entries(ownQueries).filter(([table]) => tables.has(table));
   const questions = [...own.map(([, question]) => [question]), ...semiSyncQueries];
-  const more = dialect.name === 'mariadb' ? [validatorsQuery] : [];
-  const answers = await ports.sql.query({ socket }, [...questions, ...more], ctx);
+  const more = dialect.name === 'mariadb' && earlier === undefined ? [validatorsQuery] : [];
+  const answers = await ports.sql.query({ socket, ...(kept && { kept }) }, [...questions, ...more], ctx);
   const validators = answers[questions.length] ?? [];
   const rowsOf = (table: keyof typeof ownQueries) => answers[own.findIndex(([name]) => name === table)] ?? [];
   const [identity] = rowsOf('identity');
@@ -105,7 +115,7 @@ export const readServerState = async (
       : { origin: { defaults: number(origin, 'defaults'), adopted: flag(origin, 'adopted') } }),
     ...(semiSync === undefined ? {} : { semiSync }),
     ...(flag(rowsOf('drill')[0], 'ended') ? { staleLedger: true } : {}),
-    ...(validators.length > 0 && { refusesHashes: true }),
+    ...((earlier?.refusesHashes ?? validators.length > 0) && { refusesHashes: true }),
     accounts,
     ...logins,
   };

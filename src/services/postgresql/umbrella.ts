@@ -2,13 +2,14 @@
  * Makes `systemctl restart postgresql` and its siblings reach the server. Debian's unit of that name only stands for Debian's own
  * clusters, and without any it succeeds and does nothing. No dependency ties it to the server's unit, so it has no part in a fence.
  */
+
 import type { Profile } from '../../engine/profile/profile.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { UnitState } from '../../model/units.ts';
 import type { Want } from '../../model/want.ts';
 import { textFile } from '../common/desired-files.ts';
 import { sideStage } from '../common/desired-stage.ts';
-import { unitOf } from '../common/observe.ts';
+import { earlierIn, unitOf } from '../common/observe.ts';
 import type { Observed } from './observed.ts';
 import type { Input, PostgresqlOptions } from './options.ts';
 import { placesOf } from './places.ts';
@@ -91,7 +92,9 @@ export const withUmbrella = ({ leaves, ...server }: Server): Server => ({
   observe: async (...given) => {
     const [seen, umbrella] = await Promise.all([
       server.observe(...given),
-      observeUmbrella(...given).catch(() => undefined),
+      given[1].earlier === undefined
+        ? observeUmbrella(...given).catch(() => undefined)
+        : earlierIn<Observed>(given[1])?.umbrella,
     ]);
     return umbrella ? { ...seen, umbrella } : seen;
   },

@@ -2,10 +2,10 @@
 
 import { decodeRecord } from '../../../src/cluster/record/entries.ts';
 import { Cycle } from '../../../src/engine/cycle/cycle.ts';
-import type { Engine } from '../../../src/engine/cycle/cycle-deps.ts';
 import { Governor } from '../../../src/engine/cycle/governor.ts';
 import type { Collector } from '../../../src/engine/facts/collect.ts';
 import { inspect } from '../../../src/engine/facts/inspect.ts';
+import type { Engine } from '../../../src/engine/pass-deps.ts';
 import { makePlan } from '../../../src/engine/plan/make.ts';
 import { known } from '../../../src/model/reading.ts';
 import type { UnitWant, Want } from '../../../src/model/want.ts';
@@ -60,7 +60,7 @@ class Member extends EngineHost {
       readServices: async (base) => ({ ...base, observed: {} }),
       conclude: (seen) => seen,
       expireRoles: () => undefined,
-      wakePeers: async () => undefined,
+      announce: async () => undefined,
       markPublished: () => undefined,
     };
     this.cycle = new Cycle({
@@ -79,8 +79,10 @@ class Member extends EngineHost {
     return {
       inspect: (desired, ctx) => inspect(desired, this, ctx),
       plan: (desired, current, { at, state }, grants) => makePlan({ desired, current, state, at, grants }),
-      apply: (plan) => this.apply(plan),
+      apply: (plan, _, { elsewhere, consent } = {}) => this.apply(plan, { elsewhere, consent }),
       state: () => this.state,
+      saved: () => this.state,
+      isUnsaved: () => false,
       remember: async () => undefined,
     };
   }

@@ -2,11 +2,11 @@
 
 import { decodeRecord } from '../../../src/cluster/record/entries.ts';
 import { Cycle } from '../../../src/engine/cycle/cycle.ts';
-import type { Engine } from '../../../src/engine/cycle/cycle-deps.ts';
 import { Governor } from '../../../src/engine/cycle/governor.ts';
 import type { Snapshot } from '../../../src/engine/cycle/snapshot.ts';
 import type { Collector } from '../../../src/engine/facts/collect.ts';
 import { inspect } from '../../../src/engine/facts/inspect.ts';
+import type { Engine } from '../../../src/engine/pass-deps.ts';
 import { makePlan } from '../../../src/engine/plan/make.ts';
 import { type BoundService, binder } from '../../../src/engine/profile/bind.ts';
 import type { JsonObject } from '../../../src/model/json.ts';
@@ -88,7 +88,7 @@ export class Member extends EngineHost {
         return { ...base, observed };
       },
       expireRoles: () => undefined,
-      wakePeers: async () => undefined,
+      announce: async () => undefined,
       markPublished: () => undefined,
     };
   }
@@ -97,8 +97,10 @@ export class Member extends EngineHost {
     return {
       inspect: (desired, ctx) => inspect(desired, this, ctx),
       plan: (desired, current, { at, state }, grants) => makePlan({ desired, current, state, at, grants }),
-      apply: (plan) => this.apply(plan),
+      apply: (plan, _, { elsewhere, consent } = {}) => this.apply(plan, { elsewhere, consent }),
       state: () => this.state,
+      saved: () => this.state,
+      isUnsaved: () => false,
       remember: async () => undefined,
     };
   }

@@ -45,8 +45,8 @@ const setUp = () => {
         assembled.push(config.cluster.name);
         see = told;
         const cycle = {
-          run: async (_signal: AbortSignal, _progress: unknown, hooked: boolean) => {
-            did.push(hooked ? 'cycle after a hook' : 'cycle');
+          run: async () => {
+            did.push('cycle');
             return snapshotOf();
           },
           plan: (asked: AbortSignal) => world.plan(asked),
@@ -126,13 +126,6 @@ describe('an agent', () => {
     world.assemble = undefined;
     await agent.run(signal);
     expect(assembled).toEqual(['orders']);
-  });
-
-  it('passes a hook event on to the cycle', async () => {
-    const { agent, did } = setUp();
-    await agent.run(signal);
-    await agent.run(signal, undefined, true);
-    expect(did).toEqual(['cycle', 'cycle after a hook']);
   });
 
   it('publishes its status, and does not count elapsed time or a write as a change', async () => {

@@ -53,7 +53,7 @@ const started = (given: object = {}) => {
     log: { debug: say, info: say, warn: say, error: say },
     agent: agent as unknown as BacklogWatchDeps['agent'],
     service: { sql: { query } } as unknown as BacklogWatchDeps['service'],
-    peers: () => ({ ask: async () => [{ instance: 'i-2', address: status.address, status }] }),
+    answers: () => [{ instance: 'i-2', address: status.address, status }],
   });
   const report = () => backlogReport.anyAge({ services: watch.amend({ mysql: {} }) }, 'mysql');
   return { world, watch, report };

@@ -2,10 +2,8 @@
 import { describe, expect, it } from 'vitest';
 import { Loop, type LoopDeps } from '../../../src/daemon/loop.ts';
 import { Supervision } from '../../../src/daemon/systemd/notify.ts';
-import type { Progress } from '../../../src/engine/cycle/cycle-deps.ts';
 import { type Snapshot, StatusBoard } from '../../../src/engine/cycle/snapshot.ts';
-import { makeEvent } from '../../../src/failover/hooks/events/event.ts';
-import { InboxWatch } from '../../../src/failover/hooks/inbox/watch.ts';
+import type { Progress } from '../../../src/engine/pass-deps.ts';
 import type { Clock } from '../../../src/host/clock/port.ts';
 import { Wakeups } from '../../../src/host/clock/wakeups.ts';
 import type { AgentConfig } from '../../../src/model/config.ts';
@@ -37,8 +35,8 @@ const snapshot = (result: StageResult['result'], reason: string): Snapshot =>
 
 /** Runs as many turns as there are answers, then stops. */
 const turns = async (
-  answers: readonly ((progress: Progress | undefined, hooked: boolean) => Snapshot)[],
-  journal: LoopDeps['journal'] = async () => [],
+  answers: readonly ((progress: Progress | undefined) => Snapshot)[],
+  takeHooks: LoopDeps['takeHooks'] = async () => undefined,
   ended: LoopDeps['ended'] = async () => undefined,
 ) => {
   const said: string[] = [];
@@ -61,21 +59,20 @@ const turns = async (
     board,
     wakeups: new Wakeups(clock),
     supervision: new Supervision((lines) => notified.push(...lines), clock, 0),
-    inbox: new InboxWatch('/nonexistent/inbox', () => undefined),
     random: () => 0.5,
     sentence: (outcome) => outcome.stages.map((s) => `${s.name} ${s.result}`).join(),
     present: () => ({
       config: { timing: { cycleMs: 30_000, formingCycleMs: 5_000 } } as AgentConfig,
       cycle: {
-        run: async (_signal, progress, hooked = false) => {
+        run: async (_signal, progress) => {
           turn += 1;
           const answer = answers[turn - 1];
           if (answer === undefined) throw new Error('one turn too many');
-          return answer(progress, hooked);
+          return answer(progress);
         },
       },
     }),
-    journal,
+    takeHooks,
     ended,
   });
   await loop.run(stop.signal);
@@ -114,23 +111,6 @@ describe('the loop', () => {
     expect(said).toEqual(['info web completed']);
   });
 
-  it.each([
-    ['waiting', false],
-    ['completed', true],
-  ] as const)(
-    'reports a role that is %s before its cycle ends: converged is %s',
-    async (result, converged) => {
-      const { board } = await turns([
-        () => snapshot('completed', 'as wanted'),
-        (progress) => {
-          progress?.beside?.passed(snapshot(result, 'the role').outcome);
-          throw new Error('this cycle posts nothing');
-        },
-      ]);
-      expect(board.latest?.converged).toBe(converged);
-    },
-  );
-
   it('runs a cycle at the instant at which a wait may be over, or soon if that came during the last', async () => {
     const waiting =
       (due: number, mono = 0) =>
@@ -161,9 +141,9 @@ describe('the loop', () => {
     expect(notified).toEqual(['STATUS=web waiting', 'STATUS=web completed', 'READY=1']);
   });
 
-  it('cycles within a second during a change of primary, whatever the configured interval', async () => {
+  it('does not hurry during a change of primary, but does not rest either', async () => {
     const moving = (): Snapshot => ({ ...snapshot('completed', ''), urgent: true });
-    expect((await turns([moving, moving])).slept).toEqual([800, 800]);
+    expect((await turns([moving, moving])).slept).toEqual([5_000, 5_000]);
   });
 
   it('says why a stage failed', async () => {
@@ -182,22 +162,13 @@ describe('the loop', () => {
     expect(notified).toContain('READY=1');
   });
 
-  it('journals hook events first, and a full disk there does not keep the cycle from running', async () => {
-    const event = { ...makeEvent('detection', {}, 1, 2), id: '1-2-a.json' };
-    const ok = await turns([() => snapshot('completed', '')], async () => [event]);
-    expect(ok.said).toEqual(['info failover hook: detection', 'info web completed']);
-    const full = await turns([() => snapshot('completed', '')], () => Promise.reject(new Error('ENOSPC')));
-    expect(full.said).toEqual(['error failover events stay in the inbox: ENOSPC', 'info web completed']);
-  });
-
-  it('tells the cycle whether a hook came since the last one', async () => {
-    const told: boolean[] = [];
-    const turn = (_: Progress | undefined, hooked: boolean): Snapshot => {
-      told.push(hooked);
+  it('journals hook events before each cycle', async () => {
+    const did: string[] = [];
+    const cycle = (): Snapshot => {
+      did.push('cycle');
       return snapshot('completed', '');
     };
-    const events = [[], [{ ...makeEvent('detection', {}, 1, 2), id: '1-2-a.json' }], []];
-    await turns([turn, turn, turn], async () => events.shift() ?? []);
-    expect(told).toEqual([false, true, false]);
+    await turns([cycle, cycle], async () => void did.push('hooks'));
+    expect(did).toEqual(['hooks', 'cycle', 'hooks', 'cycle']);
   });
 });

@@ -8,11 +8,13 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type DaemonDeps, runDaemon } from '../../../src/daemon/run.ts';
 import { peerKeyOf } from '../../../src/daemon/wiring/open.ts';
 import type { ServicePorts } from '../../../src/engine/profile/profile.ts';
+import { RoleLoop } from '../../../src/engine/roles/loop.ts';
 import { RenewalsGranted } from '../../../src/failover/lease/renewals-granted.ts';
 import { systemClock } from '../../../src/host/clock/system.ts';
 import { stateHolder } from '../../../src/host/state/holder.ts';
 import { OperatorError } from '../../../src/model/errors.ts';
 import { emptyState } from '../../../src/model/state.ts';
+import { OwnNews } from '../../../src/providers/peers/news.ts';
 import { agentConfig, snapshotOf } from '../../support/builders/daemon.ts';
 import { peerStatus } from '../../support/builders/mysql.ts';
 import { ask } from '../../support/builders/view.ts';
@@ -85,6 +87,8 @@ const setUp = (over: Partial<DaemonDeps> = {}) => {
     missingCloser: async () => undefined,
     peers: () => ({ ask: async () => [] }),
     proofs: new RenewalsGranted(clock.now().mono),
+    news: new OwnNews(clock),
+    roleLoop: new RoleLoop(clock),
     guard: () => guardIn({ clock, present: () => undefined }).guard,
     activity: {
       sectorsWritten: () => undefined,

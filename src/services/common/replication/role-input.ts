@@ -47,6 +47,7 @@ export const roleInputOf = (input: ProfileInput<unknown>, facts: Facts, own: OfD
   digest: facts.stability.digest,
   peers: facts.peers,
   ...(facts.peersAsked === undefined ? {} : { peersAsked: facts.peersAsked }),
+  confirmation: facts.confirmation,
   ...acknowledgedIn(facts, own.incarnation),
   ...(facts.arbiter === undefined ? {} : { arbiter: facts.arbiter }),
   ...(facts.failedSwitchover === undefined ? {} : { failedSwitchover: facts.failedSwitchover }),

@@ -1,4 +1,5 @@
 /** Reads the data directory without changing it. */
+import { isDeepStrictEqual } from 'node:util';
 import type { Files } from '../../../host/files/port.ts';
 import { UntrustedLink } from '../../../model/errors.ts';
 import type { DatadirState } from '../observed.ts';
@@ -73,3 +74,15 @@ export const observeDatadir = (files: Files, datadir: string): Promise<DatadirSt
     if (error instanceof UntrustedLink) return behindLink(files, datadir, error);
     throw error;
   });
+
+/** Reads only the marker and the free space again. Any other marker comes with other changes. */
+export const observeDatadirAgain = async (
+  files: Files,
+  datadir: string,
+  earlier: DatadirState,
+): Promise<DatadirState> => {
+  const [marker, space] = await Promise.all([readMarker(files, datadir), files.space(datadir)]);
+  return isDeepStrictEqual(marker, earlier.marker)
+    ? { ...earlier, ...space }
+    : observeDatadir(files, datadir);
+};

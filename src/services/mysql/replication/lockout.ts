@@ -34,10 +34,12 @@ export const readLockout = async (
     dialect,
     socket,
     users,
+    kept = false,
   }: {
     readonly dialect: DialectName;
     readonly socket: string;
     readonly users: readonly string[] | undefined;
+    readonly kept?: boolean;
   },
   ctx: CallContext,
 ): Promise<Lockout> => {
@@ -45,7 +47,7 @@ export const readLockout = async (
   const connections = `SELECT id, user, address, command FROM ${processlistByAddress} WHERE command LIKE 'Binlog Dump%' OR user IN (${names})`;
   const queries = [locksQuery[dialect], ...(users ? [connections, ...positionQueries[dialect]] : [])];
   const [locks = [], found = [], ...sets] = await sql.query(
-    { socket },
+    { socket, ...(kept && { kept }) },
     queries.map((one) => [one]),
     ctx,
   );

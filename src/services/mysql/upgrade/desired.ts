@@ -1,4 +1,5 @@
 /** Stage `<service>/upgrade`: saves the newest order, and starts each step in a unit that outlives the agent. Pure. */
+
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import {
   newerOrder,
@@ -11,6 +12,7 @@ import { type UpgradeJob, type UpgradeOrder, type UpgradeStep, upgradeUnit } fro
 import type { DesiredStage, WaitWant, Want } from '../../../model/want.ts';
 import { sideStage } from '../../common/desired-stage.ts';
 import { roleStage } from '../../common/replication/role-stages.ts';
+import { withConsent } from '../../common/wants.ts';
 import { rollbackAsideWants } from '../datadir/desired/aside.ts';
 import { command, evenPaused, note, sql, waitFor } from '../desired/steps.ts';
 import { dialects } from '../dialect/index.ts';
@@ -58,7 +60,7 @@ const start = (
   ];
   return [
     note(stageOf(service), 'step', { notes: upgradeStepNote(service).write({ step, at: at.wall }) }, because),
-    command(stageOf(service), step, argv, because),
+    withConsent(command(stageOf(service), step, argv, because)),
   ];
 };
 
@@ -94,7 +96,9 @@ const stepWants = (
   if (next.kind === 'switchover' && mustStopAcknowledging(order, observed)) {
     const because = 'this server must not acknowledge the commits of a newer series';
     return [
-      sql(stageOf(service), 'acknowledge', options.socket, acknowledge(observed.dialect, false), because),
+      withConsent(
+        sql(stageOf(service), 'acknowledge', options.socket, acknowledge(observed.dialect, false), because),
+      ),
       wait,
     ];
   }

@@ -7,6 +7,7 @@ import { lastKnown } from '../../../model/reading.ts';
 import { locationOf } from '../../../model/repository.ts';
 import { tlsMaterial } from '../../../tls/sources.ts';
 import { timed } from '../../common/check-verdict.ts';
+import { earlierIn } from '../../common/observe.ts';
 import { publishRewind } from '../../common/replication/rewind.ts';
 import { serverOf } from '../cluster/reports.ts';
 import type { Observed } from '../observed.ts';
@@ -31,6 +32,9 @@ export const withBackups = (server: Postgresql): Postgresql => ({
     const { service, options, config } = input;
     // The timers on this host belong to the agent that systemd runs.
     if (config.foreground !== undefined) return server.observe(input, base, ports, ctx);
+    const earlier = earlierIn<Observed>(base)?.backups;
+    if (earlier !== undefined)
+      return { ...(await server.observe(input, base, ports, ctx)), backups: earlier };
     // First, so that a restore that has ended is seen with its data.
     const backups = await observeBackups(service, options.backup !== undefined, base.at, ports, ctx);
     const tls =

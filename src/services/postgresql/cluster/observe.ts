@@ -9,7 +9,7 @@ import { ProviderError } from '../../../model/errors.ts';
 import type { Reading } from '../../../model/reading.ts';
 import { known, lastKnown, unknown } from '../../../model/reading.ts';
 import { tlsMaterial } from '../../../tls/sources.ts';
-import { attempt, unitOf, within } from '../../common/observe.ts';
+import { attempt, earlierIn, unitAgain, unitOf, within } from '../../common/observe.ts';
 import { observe } from '../observe.ts';
 import type { Observed } from '../observed.ts';
 import type { Input } from '../options.ts';
@@ -24,7 +24,7 @@ import type { MemberCertificate, MemberDisk, MemberSeen, PrimaryAnswer, ServerSt
 import { parseMemberFile } from './observed.ts';
 import { memberPlacesOf } from './places.ts';
 import { historyName, parseLsn, positionAt } from './position.ts';
-import { needsAnswer } from './rejoin.ts';
+import { isFailingToStream, needsAnswer } from './rejoin.ts';
 import { holderReport, inProtocol, isClosed } from './reports.ts';
 import { returnedOf } from './returned.ts';
 import { readServerState } from './server-state.ts';
@@ -69,12 +69,12 @@ const readCertificate = async (input: Input, base: BaseFacts, files: Files): Pro
 
 const readServer = async (
   input: Input,
-  { at }: BaseFacts,
+  { at, earlier }: BaseFacts,
   ports: ServicePorts,
   ctx: CallContext,
 ): Promise<Pick<MemberSeen, 'server' | 'isDown' | 'isSilent'>> => {
   try {
-    const state = await readServerState(input, ports, within(ctx, serverMs));
+    const state = await readServerState(input, ports, within(ctx, serverMs), earlier !== undefined);
     return state
       ? { server: known(state, at), isDown: false }
       : { server: unknown('it replays its WAL'), isDown: true };
@@ -113,6 +113,26 @@ const askPrimary = async (
   return { timeline: Number(timeline), flushed: parseLsn(flushed) };
 };
 
+/** For a pass of the roles: what a single server has, from the last whole observation of the same start. */
+const ofSameStart = async (
+  input: Input,
+  base: BaseFacts,
+  { units }: ServicePorts,
+  ctx: CallContext,
+): Promise<Observed | undefined> => {
+  const earlier = earlierIn<Observed>(base);
+  if (earlier?.cluster?.server.kind !== 'known') return undefined;
+  const unit = await attempt(base.at, () => unitAgain(units, placesOf(input).unit, earlier.unit, ctx));
+  const isSame =
+    unit.kind === 'known' &&
+    unit.value.active === 'active' &&
+    unit.value.invocation === lastKnown(earlier.unit)?.value.invocation;
+  const { disk, binaries, others, isPortTaken, login, tls, missingPreloads } = earlier;
+  return isSame
+    ? { unit, disk, binaries, others, isPortTaken, login, tls, ...(missingPreloads && { missingPreloads }) }
+    : undefined;
+};
+
 /** A fill may end between two readings, so the order is read before the data too. */
 export const observeMember = async (
   input: Input,
@@ -130,8 +150,13 @@ export const observeMember = async (
       () => true,
     ));
   const first = await readServer(input, base, ports, ctx);
-  const single = await observe(input, base, ports, ctx, isCalm(input, base, first.server));
-  const files = isOrdered ? before : await attempt(at, () => readFiles(input, ports.files));
+  const earlier = earlierIn<Observed>(base);
+  const same =
+    first.server.kind === 'known' && !isOrdered ? await ofSameStart(input, base, ports, ctx) : undefined;
+  const single =
+    same ??
+    (await observe(input, base, ports, ctx, earlier === undefined && isCalm(input, base, first.server)));
+  const files = isOrdered || same ? before : await attempt(at, () => readFiles(input, ports.files));
   // Another server may have the socket, or the one that answered may have ended since.
   const isOther =
     single.unit.kind === 'known' &&
@@ -145,7 +170,8 @@ export const observeMember = async (
       first.server.kind === 'known'
         ? undefined
         : await readShutdown(input, ports.files).catch(() => undefined),
-    certificate: single.tls && (await readCertificate(input, base, ports.files)),
+    certificate:
+      single.tls && (earlier?.cluster?.certificate ?? (await readCertificate(input, base, ports.files))),
     equipment:
       first.server.kind === 'known' && !isOther ? observeEquipment(input, ports, at.mono) : undefined,
     ...(isOther
@@ -155,8 +181,15 @@ export const observeMember = async (
   const observed = { ...single, cluster };
   const holder = holderReport(input, base);
   const { binaries } = single;
-  if (holder === undefined || binaries === undefined || !needsAnswer(input, base, observed, holder))
-    return observed;
+  if (holder === undefined || binaries === undefined) return observed;
+  if (!needsAnswer(input, base, observed, holder)) {
+    if (!isFailingToStream(observed, holder)) return observed;
+    // Why it fails is left to the cycle: clients may be waiting for this replica's first acknowledgement.
+    if (earlier !== undefined) {
+      const primary = earlier.cluster?.primary;
+      return primary?.kind === 'unknown' ? { ...single, cluster: { ...cluster, primary } } : observed;
+    }
+  }
   const conninfo = conninfoOf(input, base, single, holder.address);
   const primary = await attempt(at, () => askPrimary(conninfo, binaries, holder.address, ports, ctx));
   const cancelled = returnedOf(input, base, observed)?.saves && {

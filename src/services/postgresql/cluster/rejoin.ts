@@ -79,7 +79,7 @@ export const obstacleOf = (
 /** Where a failover may lack a witness, each must have all that the primary has, also what it got after its claim. */
 export const needsPosition = ({ entry }: HolderReport): boolean => (entry.lossless?.acks ?? 1) > 1;
 
-/** Whether the primary itself must be asked: to confirm an obstacle, for a witness's note, or for why the receiver fails. */
+/** Whether the primary itself must be asked: to confirm an obstacle, or for a witness's note. */
 export const needsAnswer = (
   input: Input,
   facts: BaseFacts,
@@ -95,7 +95,18 @@ export const needsAnswer = (
     (note.epoch === primary.entry.epoch
       ? note.voters < primary.waitsForList
       : needsPosition(primary) || !hasCaughtUp({ server: member.server, position: server.executed, note })) ||
-    (server.source === primary.address && !server.streams) ||
     obstacleOf(input, facts, { member, server }, primary) !== undefined
+  );
+};
+
+/** The receiver reports its errors only to the log, so a login of the agent's own has to show them. */
+export const isFailingToStream = (observed: Observed, { address, admitsReplicas }: HolderReport): boolean => {
+  const server = serverOf(observed);
+  return (
+    admitsReplicas &&
+    memberOf(observed) !== undefined &&
+    server?.readOnly === true &&
+    server.source === address &&
+    !server.streams
   );
 };

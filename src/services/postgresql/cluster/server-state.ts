@@ -82,14 +82,18 @@ type Details = Pick<
   | 'tablespaces'
 >;
 
+interface Keeping {
+  readonly kept?: boolean;
+}
+
 const ask = async (
   input: Input,
-  { sql }: Pick<ServicePorts, 'sql'>,
+  { sql, kept }: Pick<ServicePorts, 'sql'> & Keeping,
   ctx: CallContext,
   ...queries: readonly string[]
 ): Promise<readonly Row[]> => {
   const answers = await sql.query(
-    memberPlacesOf(input).target,
+    { ...memberPlacesOf(input).target, ...(kept && { kept }) },
     queries.map((query) => [query]),
     ctx,
   );
@@ -156,7 +160,12 @@ const isIdle = (row: Row): boolean =>
   row['waits'] === 'RecoveryRetrieveRetryInterval' && row['receiver'] === null;
 
 /** Asks again if the timeline has changed meanwhile, or a standby without a source was just looking for WAL. */
-const readRow = async (input: Input, ports: ServicePorts, ctx: CallContext, tries = 3): Promise<Row> => {
+const readRow = async (
+  input: Input,
+  ports: ServicePorts & Keeping,
+  ctx: CallContext,
+  tries = 3,
+): Promise<Row> => {
   const rows = await ask(
     input,
     ports,
@@ -204,8 +213,9 @@ export const readServerState = async (
   input: Input,
   ports: ServicePorts,
   ctx: CallContext,
+  kept = false,
 ): Promise<ServerState | undefined> => {
-  const row = await readRow(input, ports, ctx);
+  const row = await readRow(input, { ...ports, kept }, ctx);
   const basic = basicOf(row);
   // The delayed replica has acknowledged nothing, and its replay takes as long as the delay.
   const isDelayed = basic.holdsBack && (await ports.files.exists(memberPlacesOf(input).applyDelay));

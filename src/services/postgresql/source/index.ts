@@ -1,10 +1,11 @@
 /** Adds moves by logical replication to the profile of a cluster, as the standby or as the source. */
+
 import type { Profile } from '../../../engine/profile/profile.ts';
 import { serverReport } from '../../../failover/role/server-report.ts';
 import { sourceKey } from '../../../model/source.ts';
 import { timed } from '../../common/check-verdict.ts';
 import { unitPathOf } from '../../common/desired-timer.ts';
-import { within } from '../../common/observe.ts';
+import { earlierIn, within } from '../../common/observe.ts';
 import { isClosed, serverOf } from '../cluster/reports.ts';
 import { readBasicState } from '../cluster/server-state.ts';
 import type { Observed } from '../observed.ts';
@@ -46,7 +47,9 @@ export const withSource = <Own extends Observed>(
     return {
       ...seen,
       move: await readStatus(input, serverOf(seen), base, ports, ctx).catch(() => undefined),
-      hasFollowUnit: await ports.files.exists(unitPathOf(followUnitOf(input))).catch(() => false),
+      hasFollowUnit:
+        earlierIn<Seen>(base)?.hasFollowUnit ??
+        (await ports.files.exists(unitPathOf(followUnitOf(input))).catch(() => false)),
     };
   },
   desired: (input, facts, seen) => {

@@ -7,7 +7,7 @@ import { removeService } from '../../../../src/cli/wiring/remove.ts';
 import { loadConfig } from '../../../../src/config/load.ts';
 import { makePaths } from '../../../../src/config/paths.ts';
 import { footprintOf, recordingFootprints } from '../../../../src/daemon/wiring/footprints.ts';
-import type { Engine } from '../../../../src/engine/cycle/cycle-deps.ts';
+import type { Engine } from '../../../../src/engine/pass-deps.ts';
 import { bindServices } from '../../../../src/engine/profile/bind.ts';
 import { createAdapters } from '../../../../src/engine/wiring/adapters.ts';
 import { decodeState } from '../../../../src/host/state/decode.ts';

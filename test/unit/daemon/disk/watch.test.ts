@@ -62,7 +62,7 @@ const play = async (world: World, seconds = 20) => {
       at: clock.now(),
       roles: known(recordOf(defaults), by.now),
       observed: { mysql: {} },
-      election: { elects: 'first', hearsPrimary: false, hasSeenPrimary: true },
+      election: { elects: 'first', hasSeenPrimary: true },
       ...world.facts?.(second),
     });
   const agent = {
@@ -167,7 +167,6 @@ describe('a stalled disk', () => {
 
   const forbidden = {
     elects: 'backstop',
-    hearsPrimary: false,
     hasSeenPrimary: true,
     forbidden: 'x',
   } as const;

@@ -1,9 +1,12 @@
 /** A cycle reads, plans and acts until nothing changes, and its peers hear of news at once. */
+
 import { describe, expect, it } from 'vitest';
 import { Cycle } from '../../../../src/engine/cycle/cycle.ts';
-import type { CycleDeps } from '../../../../src/engine/cycle/cycle-deps.ts';
 import { Governor } from '../../../../src/engine/cycle/governor.ts';
-import type { Collector, Freshness } from '../../../../src/engine/facts/collect.ts';
+import type { Collector } from '../../../../src/engine/facts/collect.ts';
+import type { Freshness } from '../../../../src/engine/facts/freshness.ts';
+import type { CycleDeps } from '../../../../src/engine/pass-deps.ts';
+import { RoleLoop } from '../../../../src/engine/roles/loop.ts';
 import type { Current } from '../../../../src/model/current.ts';
 import type { Facts } from '../../../../src/model/facts.ts';
 import type { Outcome, Plan } from '../../../../src/model/plan.ts';
@@ -11,6 +14,7 @@ import { known } from '../../../../src/model/reading.ts';
 import type { ClusterPause } from '../../../../src/model/roles.ts';
 import type { AgentState } from '../../../../src/model/state.ts';
 import type { Step } from '../../../../src/model/step.ts';
+import { sideStage } from '../../../../src/services/common/desired-stage.ts';
 import { agentConfig, boundService, plannedStage, planOf } from '../../../support/builders/daemon.ts';
 import { record } from '../../../support/builders/mysql.ts';
 import { arbiter, recovery } from '../../../support/builders/role.ts';
@@ -27,6 +31,16 @@ const nothing = outcomeOf(result('mysql'));
 const waits = (scope: 'local' | 'barrier') =>
   plannedStage('mysql', { stop: { kind: 'wait', scope, until: 'mysqld answers', for: [], because: '' } });
 
+const own = sideStage({ service: 'mysql', name: 'mysql', timeoutMs: 1_000 }, []);
+
+/** This host has no role stages. */
+const ofCycle =
+  (plan: () => Plan): CycleDeps['engine']['plan'] =>
+  (desired) =>
+    desired.length === 0 ? planOf() : plan();
+
+const withState = (state: () => AgentState) => ({ state, saved: state, isUnsaved: () => false });
+
 type CollectorFake = Partial<Collector>;
 
 /** A host whose passes go as told; the last one repeats. */
@@ -37,10 +51,10 @@ const setUp = (passes: readonly Pass[], over: Partial<CycleDeps> = {}, collectin
   let pass = 0;
   const now = (): Pass => passes[Math.min(pass, passes.length) - 1] ?? { outcome: nothing };
   const collector: CollectorFake = {
-    base: async (_state, fresh, wake) => {
+    base: async (_state, fresh) => {
       pass += 1;
       freshness.push(fresh);
-      calls.push(wake ? 'read and wake' : 'read');
+      calls.push('read');
       const { observed: _, ...base } = facts();
       return { ...base, at: clock.now() };
     },
@@ -48,31 +62,36 @@ const setUp = (passes: readonly Pass[], over: Partial<CycleDeps> = {}, collectin
     conclude: (seen) => seen,
     expireRoles: () => void calls.push('expire roles'),
     expireAll: () => void calls.push('expire all'),
-    wakePeers: async () => void calls.push('wake'),
+    announce: async () => void calls.push('wake'),
     markPublished: () => undefined,
     ...collecting,
   };
-  const cycle = new Cycle({
-    clock,
-    config: agentConfig(),
-    services: [boundService('mysql')],
-    collector: collector as Collector,
-    governor: new Governor([], { intervalMs: 60_000, tickets: false }),
-    engine: {
-      inspect: async () => ({}) as Current,
-      plan: () => now().plan ?? planOf(plannedStage('mysql')),
-      apply: async () => {
-        calls.push('apply');
-        return now().outcome;
+  const roles = new RoleLoop(clock);
+  const cycle = new Cycle(
+    {
+      clock,
+      config: agentConfig(),
+      services: [boundService('mysql', { desired: () => [own] })],
+      collector: collector as Collector,
+      governor: new Governor([], { intervalMs: 60_000, tickets: false }),
+      engine: {
+        inspect: async () => ({}) as Current,
+        plan: ofCycle(() => now().plan ?? planOf(plannedStage('mysql'))),
+        apply: async ({ partial }) => {
+          if (partial) return outcomeOf();
+          calls.push('apply');
+          return now().outcome;
+        },
+        ...withState(() => facts().state),
+        remember: async () => void calls.push('remember'),
       },
-      state: () => facts().state,
-      remember: async () => void calls.push('remember'),
+      check: async () => [verdict()],
+      see: () => false,
+      ...over,
     },
-    check: async () => [verdict()],
-    see: () => false,
-    ...over,
-  });
-  return { clock, calls, freshness, cycle, passes: () => pass };
+    roles,
+  );
+  return { roles, clock, calls, freshness, cycle, passes: () => pass };
 };
 
 const signal = new AbortController().signal;
@@ -118,22 +137,19 @@ describe('a cycle', () => {
     const did: string[] = [];
     const engine: CycleDeps['engine'] = {
       inspect: async () => ({}) as Current,
-      plan: () => plan,
+      plan: ofCycle(() => plan),
       apply: async ({ stages }) => {
         did.push(...stages.flatMap(({ steps }) => steps.map(({ id }) => id)));
         return nothing;
       },
-      state: () => facts().state,
+      ...withState(() => facts().state),
       remember: async () => Promise.reject(new Error('the disk is full')),
     };
     const see = () => {
       did.push('told');
       return false;
     };
-    const told = () => void did.push('counts its own word');
-    await expect(setUp([], { engine, see }, { markPublished: told }).cycle.run(signal)).rejects.toThrow(
-      'the disk is full',
-    );
+    await expect(setUp([], { engine, see }).cycle.run(signal)).rejects.toThrow('the disk is full');
     expect(did).toEqual(['told', 'close']);
   });
 
@@ -207,43 +223,33 @@ describe('during a change of primary', () => {
   });
   const look: CollectorFake['readServices'] = async () => moving();
 
-  it('each pass asks the store, and the peers are woken by each new cause once', async () => {
+  it('the store is asked about once a second, and the peers are woken by each new cause once', async () => {
     const { cycle, freshness, calls } = setUp([{ outcome: nothing }], {}, { readServices: look });
     expect((await cycle.run(signal)).urgent).toBe(true);
     expect((await cycle.run(signal)).urgent).toBe(true);
-    expect(freshness.map((f) => f.rolesMs)).toEqual([1_000, 0]);
+    expect(freshness.map((f) => f.rolesMs)).toEqual([1_000, 700]);
     expect(calls.filter((c) => c.includes('wake'))).toEqual(['wake']);
   });
 
-  it('a hook makes the agent reread the role record and wake the peers first', async () => {
-    const { cycle, calls, clock, freshness } = setUp([{ outcome: nothing }]);
-    expect((await cycle.run(signal, undefined, true)).urgent).toBe(true);
-    expect(calls.slice(0, 2)).toEqual(['expire roles', 'read and wake']);
+  it('a hook makes the agent reread the role record and wake the peers', async () => {
+    const { cycle, roles, calls, clock, freshness } = setUp([{ outcome: nothing }]);
+    await cycle.run(signal);
+    roles.hooked();
+    expect((await cycle.run(signal)).urgent).toBe(true);
+    expect(calls.slice(3)).toEqual(['expire roles', 'read', 'remember', 'wake', 'apply']);
     clock.advance(60_001);
     expect((await cycle.run(signal)).urgent).toBe(false);
     expect((await cycle.run(signal)).urgent).toBe(false);
-    expect(freshness.map((f) => f.rolesMs)).toEqual([1_000, 0, 15_000]);
+    expect(freshness.map((f) => f.rolesMs)).toEqual([1_000, 15_000, 700, 15_000]);
   });
 });
 
 describe('a change of status', () => {
-  it('from the last pass wakes the peers when the cycle ends, once', async () => {
-    const { cycle, calls } = setUp([{ outcome: nothing }], { see: () => true });
+  it('wakes the peers before the steps of its pass', async () => {
+    const news = [true];
+    const { cycle, calls } = setUp([{ outcome: nothing }], { see: () => news.pop() === true });
     await cycle.run(signal);
-    expect(calls).toEqual(['read', 'remember', 'apply', 'wake']);
-    await cycle.run(signal);
-    expect(calls.slice(4)).toEqual(['read', 'remember', 'apply', 'wake']);
-  });
-
-  it('from an earlier pass goes out with the next question to the peers', async () => {
-    let looks = 0;
-    const see = () => {
-      looks += 1;
-      return looks === 1;
-    };
-    const { cycle, calls } = setUp([{ outcome: did }, { outcome: nothing }], { see });
-    await cycle.run(signal);
-    expect(calls.filter((c) => c.includes('wake'))).toEqual(['read and wake']);
+    expect(calls).toEqual(['read', 'remember', 'wake', 'apply']);
   });
 
   it('is published as of the end of the cycle, even after an earlier change in it', async () => {
@@ -265,9 +271,9 @@ describe('a pause of the cluster that another host has ended', () => {
     let state: AgentState = { ...free, pause: { by: 'ann', reason: 'disks', since: 0, word: 1 } };
     const engine: CycleDeps['engine'] = {
       inspect: async () => ({}) as Current,
-      plan: () => planOf(plannedStage('mysql')),
+      plan: ofCycle(() => planOf(plannedStage('mysql'))),
       apply: async () => nothing,
-      state: () => state,
+      ...withState(() => state),
       remember: async () => {
         state = free;
       },

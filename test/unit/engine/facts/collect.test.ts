@@ -145,15 +145,18 @@ describe('collecting facts', () => {
       return ask(peers, key, options, given);
     };
     await world.collector.base(emptyState, fresh, false, { signal, deadlineMs: 12_000 });
-    expect(waited).toHaveLength(1);
-    expect(waited[0]).toBeLessThan(freshMs / 2);
+    expect(waited).toHaveLength(2);
+    expect(Math.max(...waited)).toBeLessThan(freshMs / 2);
   });
 
   it('wakes the peers without asking anything else', async () => {
     const world = collecting();
     const seen = await base(world);
-    await world.collector.wakePeers(seen, ctx);
-    expect(world.peers.calls.at(-1)).toEqual({ asked: ['i-b', 'i-c'], wake: true });
+    await world.collector.announce(seen, ctx);
+    expect(world.peers.calls.slice(-2)).toMatchObject([
+      { asked: ['i-b'], wake: true },
+      { asked: ['i-c'], wake: true },
+    ]);
     expect(world.cloud.calls).toEqual(['identify', 'members']);
   });
 

@@ -47,7 +47,7 @@ describe('the engine', () => {
     const { host, engine, now } = setUp();
     const said: string[] = [];
     const plan = engine.plan(wants, await engine.inspect(wants, ctx), now(), new Set());
-    const outcome = await engine.apply(plan, ctx, (words) => said.push(words));
+    const outcome = await engine.apply(plan, ctx, { doing: (words) => said.push(words) });
     expect(outcome.changed).toBe(true);
     expect(host.files.tree.get('/etc/web.conf')?.content).toBe('a=1\n');
     expect(said.every((words) => words.startsWith('web: '))).toBe(true);

@@ -263,7 +263,7 @@ describe('the claimant', () => {
       causeSince: by.now.mono,
       hasFailed: true,
     } as const;
-    const election = { elects: 'backstop', hearsPrimary: true, hasSeenPrimary: true, outage } as const;
+    const election = { elects: 'backstop', hasSeenPrimary: true, outage } as const;
     const decision = decideRole({ ...inputOf({ recoveries, servers }), election });
     expect(decision.kind === 'create' && JSON.parse(decision.entry.value)).toMatchObject({
       reason: 'recovery of i-1 (10.0.0.1)',

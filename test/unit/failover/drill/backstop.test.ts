@@ -45,7 +45,6 @@ describe.each<[string, State, string]>([
         facts: {
           election: {
             elects: 'backstop',
-            hearsPrimary: false,
             hasSeenPrimary: true,
             orders: { at: 0, disabled: true },
             forbidden: 'recoveries are disabled',

@@ -18,7 +18,7 @@ it.each([
   ['4 s', {}, 4_000],
   ['25 s when all hosts have booted', { isColdStart: true }, 25_000],
 ] as const)('the holder overrules the arbiter after %s', (_, more, ms) => {
-  const election = { elects: 'backstop', hearsPrimary: false, hasSeenPrimary: false, ...more } as const;
+  const election = { elects: 'backstop', hasSeenPrimary: false, ...more } as const;
   const input = roleInput({ record, input: { election, peers: [] } });
   const after = (waitedMs: number) => overrule(input, record, top, objection, by.now.mono - waitedMs);
   expect(after(ms - 1)).toBe(objection);
@@ -40,7 +40,7 @@ it.each([
   const after = (outageMs: number) => {
     const since = by.now.mono - outageMs;
     const outage = { epoch: 1, since, cause, causeSince: since, votedAt: since + 7_000 };
-    const election = { elects: 'backstop', hearsPrimary: true, hasSeenPrimary: true, outage } as const;
+    const election = { elects: 'backstop', hasSeenPrimary: true, outage } as const;
     const peers = [told('i-3', 'a', witness('a'), {}, { ballot: { lost: 1 } })];
     return decideElection(...losslessCase({ peers, input: { election, arbiter: view } }), entry, top);
   };
@@ -51,7 +51,7 @@ it.each([
 it('a passive voter is not elected, and holds up no other', () => {
   const since = by.now.mono;
   const outage = { epoch: 1, since, cause: 'down', causeSince: since, votedAt: since } as const;
-  const input = { election: { elects: 'first', hearsPrimary: true, hasSeenPrimary: true, outage } } as const;
+  const input = { election: { elects: 'first', hasSeenPrimary: true, outage } } as const;
   const passive = { passive: 'it runs an older series' };
   const other = (id: string, published = {}) => [
     told(id, 'a', witness('a'), published, { ballot: { lost: 1 } }),
@@ -65,7 +65,7 @@ it('a passive voter is not elected, and holds up no other', () => {
 it('a voter whose disk is nearly full lets one with room go first', () => {
   const since = by.now.mono;
   const outage = { epoch: 1, since, cause: 'down', causeSince: since, votedAt: since } as const;
-  const input = { election: { elects: 'first', hearsPrimary: true, hasSeenPrimary: true, outage } } as const;
+  const input = { election: { elects: 'first', hasSeenPrimary: true, outage } } as const;
   const nearlyFull = { nearlyFull: true };
   const other = (id: string, published = {}) => [
     told(id, 'a', witness('a'), published, { ballot: { lost: 1 } }),
@@ -79,7 +79,7 @@ it('a voter whose disk is nearly full lets one with room go first', () => {
 it('a voter without the copy of a slot lets one with it go first', () => {
   const since = by.now.mono;
   const outage = { epoch: 1, since, cause: 'down', causeSince: since, votedAt: since } as const;
-  const input = { election: { elects: 'first', hearsPrimary: true, hasSeenPrimary: true, outage } } as const;
+  const input = { election: { elects: 'first', hasSeenPrimary: true, outage } } as const;
   const copy = { failoverSlots: ['cdc'] };
   const peers = [told('i-3', 'a', witness('a'), copy, { ballot: { lost: 1 } })];
   const decided = (local = {}) => decideElection(...losslessCase({ peers, local, input }), entry, top);
@@ -90,7 +90,7 @@ it('a primary that is lost during a switchover is succeeded by the named host', 
   const since = by.now.mono;
   const outage = { epoch: 1, since, cause: 'hung', causeSince: since, votedAt: since } as const;
   const input = {
-    election: { elects: 'first', hearsPrimary: true, hasSeenPrimary: true, outage },
+    election: { elects: 'first', hasSeenPrimary: true, outage },
     switchover: { id: 'order', epoch: 1, to: 'i-3' },
   } as const;
   const other = (id: string) => [told(id, 'a', witness('a'), {}, { ballot: { lost: 1 } })];

@@ -49,7 +49,7 @@ describe('beside a former primary that abstains, a successor', () => {
 
 describe('the agents', () => {
   const outage = { epoch: 1, since: 0, cause: 'silent', causeSince: 0, votedAt: 0 } as const;
-  const election = { elects: 'first', hearsPrimary: true, hasSeenPrimary: true, outage } as const;
+  const election = { elects: 'first', hasSeenPrimary: true, outage } as const;
   const former = (executed: string) => told('i-3', executed, abstains, {}, { ballot: { lost: 1 } });
   const candidates = (peer: PeerAnswer) =>
     moveOf(...losslessCase({ peers: [peer], input: { election } }))?.candidates.map(

@@ -25,7 +25,7 @@ const five = by.votersEntry(['i-1', 'i-2', 'i-3', 'i-4', 'i-5']);
 const second = by.writerEntry(2, 'i-2', { ...lossless, announces: true });
 const claimed = { voters: [five], writers: [firstEpoch, second] };
 const opened = { ...claimed, opened: [by.openedEntry(1), { ...by.openedEntry(2), position: 'a,b' }] };
-const election = { elects: 'first', hearsPrimary: true, hasSeenPrimary: true } as const;
+const election = { elects: 'first', hasSeenPrimary: true } as const;
 
 /** `announced`: undefined for an older agent. */
 const voter = (

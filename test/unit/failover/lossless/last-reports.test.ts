@@ -52,7 +52,6 @@ describe('the last report of a lost witness', () => {
     const epoch = claims.length + 1;
     const election = {
       elects: 'first',
-      hearsPrimary: true,
       hasSeenPrimary: true,
       lastReports: { 'i-3': report },
     } as const;

@@ -14,7 +14,7 @@ import { words } from '../../../support/builders/role.ts';
 import { plan, type SwitchoverCase, switchoverInput } from '../../../support/builders/switchover.ts';
 
 const away = { arbiter: unknown<never>('raft has no leader') };
-const election = { elects: 'backstop', hearsPrimary: true, hasSeenPrimary: true } as const;
+const election = { elects: 'backstop', hasSeenPrimary: true } as const;
 const order = { id: 'o1', epoch: 1, to: 'i-2' };
 
 const agent = (server: JsonObject = {}) => ({

@@ -35,16 +35,14 @@ describe('a loop', () => {
 });
 
 describe('wake-ups', () => {
-  it('are seen once during a cycle, and still start the next one', async () => {
-    const clock = patientClock();
-    const wakeups = new Wakeups(clock);
+  it('reach the other loop too, unless they are for this one alone', async () => {
+    let others = 0;
+    const wakeups = new Wakeups(patientClock(), () => {
+      others += 1;
+    });
     wakeups.wake('a peer');
-    await wakeups.overhear(1_000, never);
-    const second = wakeups.overhear(2_000, never);
-    expect([clock.slept, wakeups.busySince]).toEqual([[2_000], 0]);
-    wakeups.wake('a hook');
-    await second;
-    expect(await wakeups.wait(3_000, never)).toEqual(['a peer', 'a hook']);
+    wakeups.wakeAlone('the role');
+    expect([others, await wakeups.wait(3_000, never)]).toEqual([1, ['a peer', 'the role']]);
   });
 
   it('that came before the wait are answered at once, as one', async () => {

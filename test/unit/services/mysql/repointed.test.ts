@@ -58,7 +58,7 @@ const list = ({
     state,
     roles,
     ...(elects && {
-      election: { elects: 'backstop', hearsPrimary: true, hasSeenPrimary: true },
+      election: { elects: 'backstop', hasSeenPrimary: true },
       peers: [by.peer('i-1', { acknowledged: 1, voters: 1 }, { executed: '0-1-9', readOnly: false })],
     }),
     ...(arbiter === undefined ? {} : { arbiter }),

@@ -14,7 +14,7 @@ const voted: Forced = { status: { ballot: { lost: 1 } } };
 const afterPowerLoss = (ms: number, third: Forced) => {
   const since = by.now.mono - ms;
   const outage = { epoch: 1, cause: 'silent', since, causeSince: since, votedAt: since } as const;
-  const election = { elects: 'first', hearsPrimary: true, hasSeenPrimary: true, outage } as const;
+  const election = { elects: 'first', hasSeenPrimary: true, outage } as const;
   const input = inputIn({
     self: 'i-2',
     hosts: { 'i-1': 'silent', 'i-2': voted, 'i-3': third },

@@ -41,7 +41,6 @@ const withReasons = (host: forced.Forced, reasons: Partial<Reasons>): forced.For
 it('a downtime that keeps the agents from replacing a lost primary is named, with its end', () => {
   const election = {
     elects: 'backstop',
-    hearsPrimary: true,
     hasSeenPrimary: true,
     orders: { at: 0, spared: { address: by.addressOf('i-1'), because: 'downtime', until: by.now.wall + 1 } },
     forbidden: 'the primary is in downtime',

@@ -2,6 +2,7 @@
 
 import type { ProfileInput } from '../../../../engine/profile/profile.ts';
 import type { RoleDecision } from '../../../../failover/role/types.ts';
+import { lastResultOf } from '../../../../lib/memo.ts';
 import type { Facts } from '../../../../model/facts.ts';
 import type { Want } from '../../../../model/want.ts';
 import { roleStage } from '../../../common/replication/role-stages.ts';
@@ -32,24 +33,22 @@ export const rewriteMarker = (
   waitFor('local', 'the marker is read back', ['the data directory'], because),
 ];
 
-/** The context of the role decision, or the name of what is still missing. */
-export const roleContextOf = (
-  input: ProfileInput<MysqlOptions>,
-  facts: Facts,
-  observed: Observed,
-): RoleContext | string => {
-  const present = presentOf(input, facts, observed);
-  if (typeof present === 'string') return present;
-  const tls = tlsStateOf(input, facts, observed);
-  return {
-    stage: roleStage(input.service),
-    input,
-    facts,
-    dialect: dialectOf(input.service, facts, observed),
-    present,
-    tls,
-  };
-};
+/** The context of the role decision, or the name of what is still missing. Many stages of a pass ask for it. */
+export const roleContextOf = lastResultOf(
+  (input: ProfileInput<MysqlOptions>, facts: Facts, observed: Observed): RoleContext | string => {
+    const present = presentOf(input, facts, observed);
+    if (typeof present === 'string') return present;
+    const tls = tlsStateOf(input, facts, observed);
+    return {
+      stage: roleStage(input.service),
+      input,
+      facts,
+      dialect: dialectOf(input.service, facts, observed),
+      present,
+      tls,
+    };
+  },
+);
 
 export interface ReplicaContext extends RoleContext {
   readonly decision: Extract<RoleDecision, { kind: 'follow' }>;

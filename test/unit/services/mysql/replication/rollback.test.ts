@@ -62,7 +62,7 @@ describe('before a successor is active', () => {
       witness: { epoch: 1, voters: 1 },
     },
   };
-  const election = { elects: 'first', hearsPrimary: false, hasSeenPrimary: true } as const;
+  const election = { elects: 'first', hasSeenPrimary: true } as const;
   const lost = (facts: Partial<Facts> = {}, third = witness) =>
     replaced({ record, told: { 'i-1': witness, 'i-3': third }, facts: { election, ...facts } });
   const noStore = { roles: unknown('SSM is unreachable', known(record, by.now)) };

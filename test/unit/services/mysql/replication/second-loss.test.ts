@@ -24,7 +24,7 @@ import { oldPrimary, returning, saved, savedFile } from '../../../../support/bui
 const input = inputOf();
 const unattached = { 'mysql.unattached': { incarnation: 'inc-1', epoch: 1 } };
 const outage = { epoch: 2, since: 0, cause: 'silent', causeSince: 0, votedAt: 0 } as const;
-const election = { elects: 'first', hearsPrimary: true, hasSeenPrimary: true, outage } as const;
+const election = { elects: 'first', hasSeenPrimary: true, outage } as const;
 
 interface Given {
   readonly notes?: Facts['state']['notes'];

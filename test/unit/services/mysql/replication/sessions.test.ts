@@ -12,7 +12,7 @@ import { takeoverStages } from '../../../../../src/services/mysql/replication/de
 import * as by from '../../../../support/builders/mysql.ts';
 import { inputOf, living, stateWith } from '../../../../support/builders/mysql-stages.ts';
 
-const election = { elects: 'first', hearsPrimary: true, hasSeenPrimary: true } as const;
+const election = { elects: 'first', hasSeenPrimary: true } as const;
 const writable = by.observed('i-1', { server: by.server('i-1', { readOnly: false, blank: false }) });
 const opened = stateWith({ notes: { 'mysql.opening': { epoch: 1, start: 'start-1', phase: 'open' } } });
 

@@ -1,6 +1,6 @@
 /**
- * Decides when cycles are urgent. While the primary moves, every agent reads the role store, the arbiter and its peers at
- * least once a second. A lasting cause stops being urgent: an outage of hours runs at the pace of a forming cluster. Pure.
+ * Decides when the roles are urgent. While the primary moves, every agent reads the role store and the arbiter about
+ * once a second. A lasting cause stops being urgent: an outage of hours runs at the pace of a forming cluster. Pure.
  */
 import { activationOf, highestClaim } from '../../cluster/record/epochs.ts';
 import { newestVoters } from '../../cluster/voters/listed.ts';
@@ -9,11 +9,9 @@ import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { RoleRecord } from '../../model/roles.ts';
 
-/** Delay between urgent cycles, ms. With the jitter and the cycle itself, that makes about a second. */
-export const urgentCycleMs = 800;
-/** How long cycles stay urgent after the last hook, ms. */
+/** How long they stay urgent after the last hook, ms. */
 export const hookMs = 60_000;
-/** How long one cause can keep cycles urgent, ms. */
+/** How long one cause can keep them urgent, ms. */
 export const patienceMs = 600_000;
 
 interface Cause {

@@ -7,7 +7,7 @@ import {
   patienceMs,
   trackUrgency,
   type Urgency,
-} from '../../../../src/engine/cycle/urgency.ts';
+} from '../../../../src/engine/roles/urgency.ts';
 import type { SeenRecovery } from '../../../../src/model/arbiter.ts';
 import { known, unknown } from '../../../../src/model/reading.ts';
 import { emptyState } from '../../../../src/model/state.ts';
