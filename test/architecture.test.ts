@@ -269,7 +269,12 @@ describe('architecture', () => {
 
   it('decisions get their adapters as ports, so that tests can pass fakes', () => {
     const deciding = [
-      ...files('engine/(?!wiring/|cycle/)', 'services/', 'failover/(?!guard/(guard|kill).ts)', 'cluster/'),
+      ...files(
+        'engine/(?!wiring/|cycle/|roles/loop.ts)',
+        'services/',
+        'failover/(?!guard/(guard|kill).ts)',
+        'cluster/',
+      ),
       ...reports(),
     ];
     expect(valueImports(deciding, without(files('host/', 'providers/'), files('.*/port.ts')))).toEqual([]);

@@ -112,6 +112,12 @@ export interface News {
   };
 }
 
+/** The longest that a request is held, ms. So a follower hears of positions, which are no news, and of a host that is lost. */
+export const holdMs = 1_000;
+
+/** What a follower names as the last that it has. */
+export const newsId = ({ run, number }: Pick<News, 'run' | 'number'>): string => `${run}.${number}`;
+
 export interface PeerStatus {
   readonly v: 1;
   /** The agent signs its requests, and encrypts its answers to signed ones. Absent: an older agent. */

@@ -22,13 +22,13 @@ import { type AgentState, recordedIn } from '../../model/state.ts';
 import type { Cloud } from '../../providers/cloud/port.ts';
 import type { OwnNews } from '../../providers/peers/news.ts';
 import type { Peers } from '../../providers/peers/port.ts';
-import type { Asking, Following } from '../../providers/peers/reader.ts';
 import type { Secrets } from '../../providers/secrets/port.ts';
 import type { BoundService } from '../profile/bind.ts';
 import type { BaseFacts, ServicePorts } from '../profile/profile.ts';
 import type { Cached } from './cache.ts';
 import type { Freshness } from './freshness.ts';
 import { expire, type Kept, keepMemory, type Memory, newMemory } from './memory.ts';
+import type { Asking, Following } from './peer-reader.ts';
 import { type RecordPorts, RecordReader } from './record.ts';
 
 export interface CollectPorts extends RecordPorts {

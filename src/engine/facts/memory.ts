@@ -13,9 +13,9 @@ import type { Known } from '../../model/reading.ts';
 import type { RoleRecord } from '../../model/roles.ts';
 import type { SecretBundle } from '../../model/secret.ts';
 import type { AgentState } from '../../model/state.ts';
-import { PeerReader } from '../../providers/peers/reader.ts';
 import { Cached } from './cache.ts';
 import { EpochEntries } from './epoch-entries.ts';
+import { PeerReader } from './peer-reader.ts';
 
 export interface Listed {
   readonly number: number;

@@ -3,14 +3,8 @@
  * docs/internals/protocol.md).
  */
 import type { Clock } from '../../host/clock/port.ts';
-import type { News } from '../../model/peer.ts';
+import { holdMs, type News, newsId } from '../../model/peer.ts';
 import { randomId } from './exchange.ts';
-
-/** The longest that a request is held, ms. So a follower hears of positions, which are no news, and of a host that is lost. */
-export const holdMs = 1_000;
-
-/** What a follower names as the last that it has. */
-export const newsId = ({ run, number }: Pick<News, 'run' | 'number'>): string => `${run}.${number}`;
 
 export class OwnNews {
   readonly #clock: Clock;

@@ -26,7 +26,7 @@ const stage = (result: StageResult['result'], reason: string): StageResult => ({
 const snapshot = (result: StageResult['result'], reason: string): Snapshot =>
   ({
     at: { wall: 0, mono: 0 },
-    facts: {},
+    facts: { at: { wall: 0, mono: 0 } },
     plan: { stages: [] },
     outcome: { changed: false, stages: [stage(result, reason)] },
     durationMs: 3,

@@ -16,6 +16,7 @@ import { metricsText } from '../../../../src/status/reports/metrics.ts';
 import { agentConfig, boundService, snapshotOf } from '../../../support/builders/daemon.ts';
 import { bundle } from '../../../support/builders/view.ts';
 import { FakeClock } from '../../../support/fakes/clock.ts';
+import { collecting } from '../../../support/fakes/collector.ts';
 import { guardIn } from '../../../support/fakes/guard.ts';
 import { fakeStatus } from '../../../support/fakes/peers.ts';
 import { ago, at, facts, failed, outcomeOf, result, verdict, waiting } from '../../status/reports/sample.ts';
@@ -30,7 +31,11 @@ const setUp = (
   const board = new StatusBoard(clock.now());
   const wakeups = new Wakeups(clock);
   const proofs = new RenewalsGranted(clock.now().mono);
-  const assembled = { config: agentConfig(), services } as unknown as Assembled;
+  const assembled = {
+    config: agentConfig(),
+    services,
+    collector: collecting().collector,
+  } as unknown as Assembled;
   const peerStatus = fakeStatus('i-1', '10.0.0.1');
   const agent: Partial<RunningAgent> = { assembled, facts: now, latest: now, peerStatus };
   const service = {} as ServicePorts;

@@ -12,7 +12,7 @@ import { stage } from '../../../support/engine/wants.ts';
 import { FakeClock } from '../../../support/fakes/clock.ts';
 
 /** Applies one stage, and lists the statements, the ends of saves with what they had, and the end of the pass. */
-const eventsOf = async (steps: readonly (readonly [StepKind, string])[], hurried: boolean) => {
+const eventsOf = async (steps: readonly (readonly [StepKind, string])[], savesLater: boolean) => {
   const events: string[] = [];
   const clock: FakeClock = new FakeClock();
   const save = async ({ notes, stages }: AgentState): Promise<void> => {
@@ -33,14 +33,14 @@ const eventsOf = async (steps: readonly (readonly [StepKind, string])[], hurried
   const current = { online: true, units: new Map(), files: new Map() } as unknown as Current;
   const plan = makePlan({ desired: [stage('role', wants)], current, state: emptyState, at: clock.now() });
   const { signal } = new AbortController();
-  await applyPlan({ ...plan, ...(hurried && { hurried }) }, executors, {
+  await applyPlan({ ...plan, ...(savesLater && { savesLater }) }, executors, {
     state,
     clock,
     signal,
     random: () => 0,
   });
   events.push('ended');
-  await new Promise((resolve) => setImmediate(resolve));
+  if (savesLater) await state.update((before) => withNotes(before, { next: {} }));
   return events;
 };
 
@@ -61,12 +61,12 @@ it('notes that follow each other are saved once, before the next statement', asy
   ]);
 });
 
-it("a hurried pass waits for its notes, and saves the stages' results afterwards", async () => {
+it("a pass that clients wait for saves its notes, and leaves the stages' results to the next save", async () => {
   expect(await eventsOf(steps, true)).toEqual([
     'saved a,b',
     'statement',
     'saved a,b,c',
     'ended',
-    'saved a,b,c,result',
+    'saved a,b,c,next,result',
   ]);
 });

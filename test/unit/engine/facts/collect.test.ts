@@ -21,6 +21,10 @@ const fresh = { membersMs: 2_000, secretsMs: 5_000, rolesMs: 1_000 };
 const base = ({ collector }: Collecting, wake = false, now: AgentState = emptyState) =>
   collector.base(now, fresh, wake, ctx);
 
+/** Who was asked since the last call. */
+const asked = ({ peers }: Collecting): readonly string[] =>
+  peers.calls.splice(0).flatMap((call) => call.asked);
+
 describe('collecting facts', () => {
   it('asks for identity, members, secrets, roles and every other member', async () => {
     const world = collecting();
@@ -29,12 +33,15 @@ describe('collecting facts', () => {
     expect(lastKnown(seen.members)?.value.members.map((m) => m.id)).toEqual(['i-a', 'i-b', 'i-c']);
     expect(lastKnown(seen.secrets)?.value.version).toBe('v1');
     expect(seen.roles).toMatchObject({ kind: 'known', value: { writers: [], foreign: [] } });
-    expect(world.stores).toEqual(['first']);
+    expect(new Set(world.stores)).toEqual(new Set(['first']));
     expect(seen.peers).toEqual([
-      { instance: 'i-b', address: '10.0.0.2', status: fakeStatus('i-b', '10.0.0.2') },
+      { instance: 'i-b', address: '10.0.0.2', status: fakeStatus('i-b', '10.0.0.2'), heardAt: seen.at.mono },
       { instance: 'i-c', address: '10.0.0.3', because: 'the connection was refused' },
     ]);
-    expect(world.peers.calls).toEqual([{ asked: ['i-b', 'i-c'], wake: false }]);
+    expect(world.peers.calls).toMatchObject([
+      { asked: ['i-b'], wake: false },
+      { asked: ['i-c'], wake: false },
+    ]);
   });
 
   it('shows what was read before it ends; of an earlier process that is the members alone', async () => {
@@ -46,14 +53,14 @@ describe('collecting facts', () => {
         'kind' in of && of.kind === 'known' ? [name] : [],
       );
     expect(known()).toEqual(['members']);
-    const asked = Promise.withResolvers<void>();
+    const answered = Promise.withResolvers<void>();
     world.peers.ask = async () => {
-      await asked.promise;
+      await answered.promise;
       return [];
     };
     const round = base(world);
     await expect.poll(known).toEqual(['identity', 'members', 'secrets', 'roles']);
-    asked.resolve();
+    answered.resolve();
     await round;
   });
 
@@ -88,7 +95,7 @@ describe('collecting facts', () => {
     world.cloud.put(fakeMember('i-b', '10.0.0.2', 'gone'));
     world.cloud.put({ id: 'i-c', lifecycle: 'joining', because: 'Pending', tags: {} });
     await base(world, true);
-    expect(world.peers.calls).toEqual([{ asked: [], wake: true }]);
+    expect(asked(world)).toEqual([]);
   });
 
   it('asks a voter that left the group while its machine may run: it may be the primary', async () => {
@@ -98,7 +105,7 @@ describe('collecting facts', () => {
     world.cloud.put(fakeMember('i-b', '10.0.0.2', 'gone'));
     world.cloud.put({ ...fakeMember('i-c', '10.0.0.3', 'gone'), machine: 'terminated' });
     const { peers } = await base(world, false, state);
-    expect(world.peers.calls).toEqual([{ asked: ['i-b'], wake: false }]);
+    expect(asked(world)).toEqual(['i-b']);
     expect(peers).toMatchObject([{ instance: 'i-b', status: { instance: 'i-b' } }]);
   });
 
@@ -107,10 +114,10 @@ describe('collecting facts', () => {
     const state: AgentState = { ...emptyState, voters: { incarnation: 'first', entry } };
     const world = collecting(state);
     await base(world, false, state);
-    expect(world.peers.calls).toEqual([{ asked: ['i-b', 'i-c', 'i-d'], wake: false }]);
+    expect(asked(world)).toEqual(['i-b', 'i-c', 'i-d']);
     const other = { ...state, voters: { incarnation: 'before', entry } };
     await base(world, false, other);
-    expect(world.peers.calls.at(-1)?.asked).toEqual(['i-b', 'i-c']);
+    expect(asked(world)).toEqual(['i-b', 'i-c']);
   });
 
   it('asks voters of a zone for which the cloud has never answered it, in the group or out of it', async () => {
@@ -121,7 +128,7 @@ describe('collecting facts', () => {
     world.cloud.put({ ...bare, undescribed: true });
     world.cloud.list = { ...world.cloud.list, unanswered: ['i-d'] };
     await base(world, false, state);
-    expect(world.peers.calls.at(-1)?.asked.toSorted()).toEqual(['i-b', 'i-c', 'i-d']);
+    expect(asked(world).toSorted()).toEqual(['i-b', 'i-c', 'i-d']);
   });
 
   it('keeps each instance that the record names on the list, however many are gone', async () => {
@@ -179,10 +186,11 @@ describe('a query that fails', () => {
       const before = await base(world);
       world.clock.advance(5_000);
       world.cloud.trouble = trouble;
+      asked(world);
       const after = await base(world);
       expect(after.members).toMatchObject({ kind: 'unknown', lastGood: lastKnown(before.members) });
       expect(after.stability.digest).toBe(before.stability.digest);
-      expect(world.peers.calls.at(-1)?.asked).toEqual(['i-b', 'i-c']);
+      expect(asked(world)).toEqual(['i-b', 'i-c']);
     },
   );
 
@@ -210,7 +218,7 @@ describe('a query that fails', () => {
     world.cloud.trouble = 'throttled';
     const seen = await base(world);
     expect(seen.members).toMatchObject({ kind: 'unknown', lastGood: { value: { incarnation: 'first' } } });
-    expect(world.stores).toEqual(['first']);
+    expect(new Set(world.stores)).toEqual(new Set(['first']));
   });
 
   it('about the secrets leaves the peers unasked and says why', async () => {

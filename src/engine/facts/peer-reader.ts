@@ -5,11 +5,10 @@
 import type { Clock } from '../../host/clock/port.ts';
 import type { CallContext } from '../../model/call.ts';
 import { defaultTerms } from '../../model/lease.ts';
-import type { News, PeerAnswer } from '../../model/peer.ts';
+import { holdMs, type News, newsId, type PeerAnswer } from '../../model/peer.ts';
 import type { Voter } from '../../model/roles.ts';
 import type { SecretBundle } from '../../model/secret.ts';
-import { holdMs, newsId } from './news.ts';
-import type { PeerQuestion, Peers } from './port.ts';
+import type { PeerQuestion, Peers } from '../../providers/peers/port.ts';
 
 /** Timeout for an answer, ms. Agents answer from memory, and a host without power never answers. */
 export const peerMs = holdMs + 1_000;
