@@ -108,7 +108,7 @@ read_lease() {
   [[ $end =~ ^[0-9]{1,15}$ ]] || end=0
 }
 
-# Extends `over` to the expiry that hostkeel.renew.service has obtained for the same lease, if that is later.
+# Extends `over` to the expiry that the keeper or hostkeel.renew.service has obtained for the same lease, if that is later.
 take_renewal() {
   local leased=$guarded end unit start guarded
   read_lease "$1" && [[ -n $guarded && $guarded == "$leased" ]] && ((end > over)) && over=$end
@@ -156,32 +156,45 @@ begin_close() {
   exec {COPROC[0]}<&- {COPROC[1]}>&-
 }
 
+# Sets `seconds` to the time until that instant, for `read -t`. Fails if it has come.
+time_until() {
+  boot_ms
+  (($1 > now)) && printf -v seconds %d.%03d $((($1 - now) / 1000)) $((($1 - now) % 1000))
+}
+
 # Fences the server when the current lease expires. If an agent renews the lease meanwhile, fencing is that agent's job.
-# Its exit restarts this unit, so there is no need to check that it is alive. hostkeel.renew.service never fences: its
-# renewals only extend the wait.
+# Its exit restarts this unit, so there is no need to check that it is alive. Other renewals only extend the wait.
 close_after_lease() {
-  local run=${1:-/run/hostkeel} end unit start guarded now never first over answer gate='' code line
+  local run=${1:-/run/hostkeel} end unit start guarded now seconds never first over answer gate='' code line fenced=''
+  # As in src/model/lease.ts.
+  local grace=700
   unset NODE_OPTIONS NODE_PATH NODE_EXTRA_CA_CERTS
   read_lease "$run/lease" || return 0
+  # The lease stays until an agent runs. A second run must not kill a server that the first has made read-only.
+  [[ ! -e $run/lease-ended ]] || read -r fenced <"$run/lease-ended"
+  [[ $fenced != "$start $end" ]] || return 0
   first=$end over=$end
   exec {never}<> <(:)
   for (( ; ; )); do
     take_renewal "$run/renewal"
-    boot_ms
-    ((now < over)) || break
+    time_until "$over" || break
     # Start Node ahead of the expiry, because that is slow on a busy machine.
     [[ -n $gate || ! -x $node ]] || ((over - now > 1500)) || begin_close
-    read -r -t 0.1 -u "$never"
+    ((over - now < 100)) || seconds=0.1
+    read -r -t "$seconds" -u "$never"
     read_lease "$run/lease" || return 0
     [[ $end == "$first" ]] || return 0
   done
-  if [[ -x $node ]]; then
+  if [[ -x $node ]] && time_until $((over + grace)); then
     # If the program has answered or died before the expiry, its result is stale: start it again.
     [[ -n $gate ]] && ! read -r -t 0 -u "$answer" || begin_close
     exec {gate}>&-
-    read -r -t 1.5 -u "$answer" code line
+    time_until $((over + grace)) && read -r -t "$seconds" -u "$answer" code line
     [[ -z $line ]] || echo "agent close-after-lease: $line"
-    [[ $code != 0 ]] || return 0
+    if [[ $code == 0 ]]; then
+      echo "$start $first" >"$run/lease-ended"
+      return 0
+    fi
   fi
   kill_server
 }

@@ -61,6 +61,11 @@ export const closeOptions = (outdir: string): BuildOptions => ({
   outExtension: { '.js': '.mjs' },
 });
 
+export const keeperOptions = (outdir: string): BuildOptions => ({
+  ...closeOptions(outdir),
+  entryPoints: { keeper: 'src/keeper.ts' },
+});
+
 /** Apart from the agent, which never waits for it. */
 export const copyOptions = (outdir: string): BuildOptions => ({
   ...common,

@@ -4,7 +4,7 @@ import { chmodSync, copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync
 import { join } from 'node:path';
 import { type BuildOptions, build, type Metafile } from 'esbuild';
 import { buildAgent } from './link.ts';
-import { agentOptions, closeOptions, copyOptions, hookOptions } from './options.ts';
+import { agentOptions, closeOptions, copyOptions, hookOptions, keeperOptions } from './options.ts';
 import { buildPage } from './page.ts';
 
 export const top = join(import.meta.dirname, '..');
@@ -58,6 +58,7 @@ export const buildPrograms = async (out: string, faults = false): Promise<readon
     await buildAgent(out, { ...agentOptions(out), define }),
     await bundle(hookOptions(out)),
     await bundle(closeOptions(out)),
+    await bundle(keeperOptions(out)),
     await bundle(copyOptions(out)),
   ];
   copyFileSync(join(top, 'packaging', 'launcher.sh'), join(out, 'agent'));

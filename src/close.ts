@@ -18,7 +18,7 @@ import { tmpfsLease } from './host/lease/tmpfs.ts';
 import { systemProcesses } from './host/processes/system.ts';
 import { mysql2Sql } from './host/sql/mysql2.ts';
 import { systemdUnits } from './host/units/systemd.ts';
-import type { Guarded } from './model/lease.ts';
+import { enforcement, type Guarded } from './model/lease.ts';
 import { runtimeDirectory } from './model/places.ts';
 
 /** Deadlines before a stop, ms: for the semi-sync query, and for fencing. Generous, because a kill costs a crash recovery. */
@@ -36,8 +36,9 @@ const fenceBeforeStop = async (guarded: Guarded, ports: FencePorts): Promise<Fen
   return waits ? fenceServer(guarded, ports, stopMs) : undefined;
 };
 
-/** The deadline for fencing, ms: F, less the time that the launcher needs to kill the server if this program fails. */
-const fenceMs = 1_400;
+/** The deadline for fencing, ms. The launcher kills the server at the end of the grace, whatever this program does. */
+const fenceMs = enforcement.graceMs;
+const warmUpMs = 1_400;
 
 type Answer = readonly [code: 0 | 1, line: string];
 
@@ -50,7 +51,7 @@ const fence = sqlFence(sql);
 /** Loads the SQL client in advance. On a busy machine, loading would use up the deadline, and a healthy server would be killed. */
 const warmUp = async (): Promise<void> => {
   const { socket, stop } = file.read()?.guarded ?? {};
-  const limits = { signal: new AbortController().signal, deadlineMs: fenceMs };
+  const limits = { signal: new AbortController().signal, deadlineMs: warmUpMs };
   if (socket !== undefined && stop === undefined) await sql.query({ socket }, [['SELECT 1']], limits);
 };
 

@@ -62,7 +62,7 @@ export const nextBuild = async (version: NextVersion): Promise<string> => {
     name: 'next',
     inputs: [sourcesDigest(), all],
     build: async (directory) => {
-      for (const name of ['agent', 'hook.cjs', 'close.mjs', 'page.html'])
+      for (const name of ['agent', 'hook.cjs', 'close.mjs', 'keeper.mjs', 'page.html'])
         copyFileSync(join(present, name), join(directory, name));
       const options = agentOptions(directory);
       const define = {

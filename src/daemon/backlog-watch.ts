@@ -5,7 +5,7 @@
 
 import type { ServicePorts } from '../engine/profile/profile.ts';
 import { decideThrottle, type Throttle, unthrottled } from '../failover/backlog/decide.ts';
-import { estimateOf, type Sample, withSample } from '../failover/backlog/estimate.ts';
+import { estimateOf, isFallingBehind, type Sample, withSample } from '../failover/backlog/estimate.ts';
 import { backlogReport } from '../failover/backlog/report.ts';
 import { successorBacklogs } from '../failover/backlog/successors.ts';
 import { statusesOf } from '../failover/switchover/snapshot.ts';
@@ -37,7 +37,7 @@ interface Server {
 }
 
 const everyMs = 1_000;
-/** The time between two readings of a replica without a backlog and without `max_backlog`, ms. */
+/** The time between two readings of a replica without a backlog and without the option `max_backlog`, ms. */
 const calmMs = 5_000;
 const queryMs = 2_000;
 
@@ -46,7 +46,8 @@ export class BacklogWatch {
   #server: Server | undefined;
   #samples: readonly Sample[] = [];
   #notBefore = 0;
-  #estimate: { readonly applySeconds?: number; readonly applyStalled?: true } = {};
+  #estimate: { readonly applySeconds?: number; readonly applyStalled?: true; readonly fallsBehind?: true } =
+    {};
   #throttle: Throttle = unthrottled;
   #delayedFor: string | undefined;
   /** The agent's delay that the server has. Undefined until that is known: an agent before this one may have left one. */
@@ -124,18 +125,29 @@ export class BacklogWatch {
     if (isWritable) this.#samples = [];
     else if (progress) this.#samples = withSample(this.#samples, { ...progress, mono });
     const { seconds, isStalled } = estimateOf(this.#samples, mono);
-    this.#estimate = progress ? { applySeconds: seconds, ...(isStalled && { applyStalled: true }) } : {};
-    this.#notBefore = !progress?.left && control.limitSeconds === undefined ? mono + calmMs : 0;
+    const fallsBehind = isFallingBehind(this.#samples, mono);
+    this.#estimate = progress
+      ? {
+          applySeconds: seconds,
+          ...(isStalled && { applyStalled: true }),
+          ...(fallsBehind && { fallsBehind }),
+        }
+      : {};
+    this.#notBefore =
+      !progress?.left && (control.limitSeconds === undefined || control.isDefault) ? mono + calmMs : 0;
   }
 
   #decide({ service, control, facts, isWritable }: Server): Throttle {
     const { agent, answers } = this.#deps;
-    const { limitSeconds, delay } = control;
+    const { limitSeconds, isDefault, delay } = control;
     const own = agent.status;
     if (limitSeconds === undefined || !isWritable || !own || own.paused) return unthrottled;
     const statuses = statusesOf({ facts: { ...facts, peers: answers() }, own });
     const backlogs = successorBacklogs({ facts, statuses, service });
-    return decideThrottle({ limitSeconds, mostMs: delay.mostMs, backlogs }, this.#throttle);
+    return decideThrottle(
+      { limitSeconds, onlyIfSaturated: isDefault, mostMs: delay.mostMs, backlogs },
+      this.#throttle,
+    );
   }
 
   /** Reads the delay each time that there is to be one, because a restart of the server or a person may have ended it. */

@@ -17,7 +17,6 @@ import type { Poolers } from '../host/sessions/poolers.ts';
 import type { StateHolder } from '../host/state/holder.ts';
 import type { DiskActivity } from '../host/volumes/port.ts';
 import type { Paths } from '../model/config.ts';
-import { defaultTerms } from '../model/lease.ts';
 import type { Log } from '../model/log.ts';
 import type { Outcome } from '../model/plan.ts';
 import type { OwnNews } from '../providers/peers/news.ts';
@@ -91,7 +90,7 @@ export interface DaemonDeps
   readonly peers: OverviewReaderDeps['peers'];
   /** What is missing from the setup that fences this host's server after the agent exits. */
   readonly missingCloser: () => Promise<string | undefined>;
-  readonly guard: (hooks: Pick<GuardDeps, 'wake' | 'keeps'> & Pick<ProberDeps, 'resigned'>) => Guard;
+  readonly guard: (hooks: Pick<GuardDeps, 'wake' | 'leaseChanged'> & Pick<ProberDeps, 'resigned'>) => Guard;
   readonly activity: DiskActivity;
   readonly journal: () => Promise<readonly JournaledEvent[]>;
   readonly measure: RebuildDeps['measure'];
@@ -223,9 +222,10 @@ export const runDaemon = async (deps: DaemonDeps, signal: AbortSignal): Promise<
   const answers = () => agent.assembled?.collector.memory?.peers.newest(agent.facts?.peers ?? []).peers ?? [];
   const guard = deps.guard({
     wake: (because) => wakeups.wake(because),
-    keeps: (keeps) => supervision.watch(keeps ? defaultTerms.noticeMs : undefined),
+    leaseChanged: () => supervision.leaseChanged(),
     resigned: (epoch) => disk.objection(epoch),
   });
+  supervision.watch(() => guard.killAt);
   const configuration = new Reloads({ ...deps, events, board, supervision, wakeups, signal });
   const readAgain = (): void => configuration.hangup();
   // Register before anybody can see that the daemon runs: an unhandled SIGHUP would end it.

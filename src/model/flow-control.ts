@@ -23,6 +23,8 @@ export interface CommitDelay {
 export interface FlowControl {
   /** The option `max_backlog`, s. */
   readonly limitSeconds: number | undefined;
+  /** The limit is the cluster's default, so it must cost nothing unless the primary is saturated. */
+  readonly isDefault?: boolean;
   readonly target: { readonly socket: string; readonly replication?: true };
   readonly progress: {
     readonly queries: readonly string[];

@@ -102,6 +102,12 @@ export const databaseDefaults = {
       'MySQL and MariaDB: when a lossless primary crashes or its host is lost, the agents do not wait for Orchestrator.',
     otherwise: '`failover_first: agents`',
   },
+  boundedBacklog: {
+    since: 7,
+    gives:
+      'MySQL and MariaDB: writers are slowed when all replicas keep falling behind, so that a failover stays short.',
+    otherwise: '`max_backlog: 10s`',
+  },
   sourceObjects: {
     since: 7,
     gives:

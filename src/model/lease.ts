@@ -113,14 +113,27 @@ export interface LeaseTerms extends HolderTerms {
   readonly drift: number;
 }
 
-/** L, W, F and C must never grow from one version to the next. An epoch's entry records them, and outlives an upgrade. */
+/** How a host ends its lease, ms. */
+export const enforcement = {
+  /** From the end of the lease until the server must have been killed, if it is not fenced otherwise. */
+  graceMs: 700,
+  /** The longest that a fence takes while the lease lasts. */
+  fenceMs: 2_000,
+  /** The longest that systemd waits for a sign from the agent or its keeper, while there is a lease. */
+  watchdogMs: 1_500,
+} as const;
+
+/**
+ * L, W, F and C must never grow from one version to the next. An epoch's entry records them, and outlives an upgrade. F is the grace, 250 ms
+ * by which systemd's timer may be late, and the time that systemd and the launcher need for a kill.
+ */
 export const defaultTerms: LeaseTerms = {
   pollMs: 500,
   deadlineMs: 700,
   pauseMs: 500,
   leaseMs: 3_000,
-  noticeMs: 1_500,
-  closeMs: 2_000,
+  noticeMs: 0,
+  closeMs: 1_500,
   staleMs: 0,
   marginMs: 500,
   drift: 0.001,

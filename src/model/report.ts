@@ -3,7 +3,6 @@
  * protocol between releases, so a field is never renamed, and never changes its type or meaning. Pure.
  */
 import { type Decoded, decoderOf, type Encoded, type Exact, encode, type Fields } from './fields.ts';
-import { defaultTerms } from './lease.ts';
 
 /** By service, as sent. Only a declared report can read the fields. */
 export type ServiceReports = { readonly [service: string]: object };
@@ -13,11 +12,10 @@ declare const written: unique symbol;
 export type Published = { readonly [written]?: true };
 
 /**
- * The age at which an agent's report about its server is ignored: L + W + F + M, ms (the lease rule). Had the agent been dead
+ * The age at which an agent's report about its server is ignored, ms: the fence wait of 0.4.0 (the lease rule). Had the agent been dead
  * that long, its server would be fenced by now. A hung agent's report counts as no answer.
  */
-export const staleAfterMs =
-  defaultTerms.leaseMs + defaultTerms.noticeMs + defaultTerms.closeMs + defaultTerms.marginMs;
+export const staleAfterMs = 7_000;
 
 /** An agent's status, or undefined if it did not answer. */
 export type Reporter = { readonly services: ServiceReports; readonly ageMs?: number | undefined } | undefined;

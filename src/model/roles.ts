@@ -12,9 +12,9 @@ export interface Holder {
 export interface HolderTerms {
   /** L: how long a renewal is valid, from the instant before it was requested. */
   readonly leaseMs: number;
-  /** W: the time until a dead or hung agent is noticed, so that another process fences the server. */
+  /** W: how long after the lease's end a dead or hung agent may still go unnoticed. */
   readonly noticeMs: number;
-  /** F: the longest time that fencing takes, from its first step. */
+  /** F: the longest time from then until the server is fenced. */
   readonly closeMs: number;
   /** C: how stale a renewal may be. */
   readonly staleMs: number;

@@ -23,6 +23,9 @@ export type FindErrant = (writer: Holder, own: string, writers: string) => reado
 /** How long a switchover may stall the writes before it gives up. */
 export const stallSeconds = 2;
 
+/** A successor that needs no longer than this for its backlog has nearly caught up. */
+export const caughtUpSeconds = 0.2;
+
 /** Beside an arbiter, how long the primary stays read-only for a successor that has not claimed, ms. Undoing takes the rest of 10 s. */
 export const unclaimedMs = 6_000;
 

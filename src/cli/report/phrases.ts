@@ -8,7 +8,7 @@ export const agentPhrases = [
   'cycle failed',
   'after the cycle',
   'role change in progress',
-  'role pass failed',
+  'a pass of the roles failed',
   'failover hook',
   'failover events stay in the inbox',
   'sending a copy',

@@ -41,6 +41,9 @@ const briefMs = 5_000;
 /** After a long checkpoint, how long an objection may last, and how often it is checked; ms. The successor may have fallen behind. */
 const objectionMs = { most: 30_000, every: 1_000 };
 
+/** How long a switchover waits for a moment at which its target has nearly caught up, and how often it asks; ms. */
+const catchUpMs = { most: 5_000, every: 100 };
+
 /** The answer to a host that leaves, if the writes moved while its request waited for a cycle. */
 export const alreadyMoved: Objection = {
   because: 'this host is no longer the primary',
@@ -245,6 +248,7 @@ export class Switchover implements SwitchoverControl {
   ): Promise<SwitchoverDecision> {
     const losses = await this.#losses(plan, takesBacklog);
     if (losses.length > 0 && !takesBacklog) return { kind: 'refuse', reasons: losses };
+    if (go && !takesBacklog) await this.#untilCaughtUp(plan);
     const answers = await this.#deps.inquirer?.ask(plan, go && force, go);
     const { blockers = [], behind = false, rollbacks = [] } = answers ?? {};
     const backlog = behind ? [backlogOf(plan)] : [];
@@ -257,6 +261,15 @@ export class Switchover implements SwitchoverControl {
       ...[...backlog, ...losses].map(({ because }) => because),
     ];
     return { ...plan, sentences: [...warnings, ...plan.sentences] };
+  }
+
+  /** Clients notice nothing of this wait. After it, any backlog will do that `stallSeconds` allows. */
+  #untilCaughtUp(plan: SwitchoverPlan): Promise<unknown> {
+    const { clock, inquirer } = this.#deps;
+    return poll({ everyMs: catchUpMs.every, withinMs: catchUpMs.most, clock }, async (isOver) => {
+      const answers = await inquirer?.ask(plan, false);
+      return answers?.catchesUp && !isOver() ? again : undefined;
+    });
   }
 
   /** Refuses a second switchover until the first has a result. A forced one replaces one that only waits for its checkpoint. */

@@ -125,7 +125,7 @@ const newsOf = ({ news, agent }: ViewDeps): Pick<OwnView, 'news'> => {
   if (news === undefined) return {};
   const latest = (heldMs: number): News => {
     const incarnation = agent.peerStatus?.incarnation;
-    const record = incarnation ? agent.assembled?.collector.record.news(incarnation) : undefined;
+    const record = incarnation ? agent.assembled?.collector.record?.news(incarnation) : undefined;
     return { ...news.latest, heldMs, ...(record && { record }) };
   };
   return { news: { after: (id, from) => news.after(id, from), latest } };
@@ -186,7 +186,7 @@ export const viewOf = (deps: ViewDeps): OwnView => {
     peerKey: () => keyFor(deps),
     ...newsOf(deps),
     wake: (because) => {
-      deps.agent.assembled?.collector.memory.peers.askAgain();
+      deps.agent.assembled?.collector.memory?.peers.askAgain();
       deps.wakeups.wake(because);
     },
     proved: (epoch) => deps.proofs.gave(epoch, deps.clock.now().mono),

@@ -3,8 +3,11 @@
  * agent waits for. A `systemctl reload` waits for READY too, so it brings READY forward. Feeds the watchdog only while the
  * loop keeps running.
  */
+
+import { watchdogMs } from '../../failover/lease/terms.ts';
 import type { Clock } from '../../host/clock/port.ts';
-import { defaultTerms } from '../../model/lease.ts';
+import { watchdogLine } from '../../host/native/notify.ts';
+import { enforcement } from '../../model/lease.ts';
 
 /** Sends lines to NOTIFY_SOCKET; does nothing when there is none. */
 export type Notify = (lines: readonly string[]) => void;
@@ -25,17 +28,18 @@ export class Supervision {
   #releaseAt = Number.POSITIVE_INFINITY;
   #lastStatus = '';
   #lastTurn: number;
-  #watchedMs: number;
+  #killAt: () => number | undefined = () => undefined;
+  #fedMs: number;
   readonly #notify: Notify;
   readonly #clock: Clock;
-  readonly #watchdogMs: number;
+  readonly #unitMs: number;
 
-  /** `watchdogMs` from WATCHDOG_USEC; 0 when systemd watches nothing. */
-  constructor(notify: Notify, clock: Clock, watchdogMs: number) {
+  /** `unitMs` from WATCHDOG_USEC; 0 when systemd watches nothing. */
+  constructor(notify: Notify, clock: Clock, unitMs: number) {
     this.#notify = notify;
     this.#clock = clock;
-    this.#watchdogMs = watchdogMs;
-    this.#watchedMs = watchdogMs;
+    this.#unitMs = unitMs;
+    this.#fedMs = unitMs;
     this.#lastTurn = clock.now().mono;
   }
 
@@ -79,10 +83,10 @@ export class Supervision {
 
   /**
    * Time until the next tick, ms. systemd forgets an extended start timeout when it reloads its unit files. A start that
-   * takes longer than TimeoutStartSec then needs a new extension soon. After READY the interval is W / 4.
+   * takes longer than TimeoutStartSec then needs a new extension soon. After READY it is a quarter of the watchdog's timeout.
    */
   get tickMs(): number {
-    return this.#ready ? defaultTerms.noticeMs / 4 : 200;
+    return this.#ready ? enforcement.watchdogMs / 4 : 200;
   }
 
   /** Feeds the watchdog and extends the start timeout, unless the loop has been stuck for more than `longestTurnMs`. */
@@ -91,15 +95,30 @@ export class Supervision {
     if (!this.#ready && this.#clock.now().mono >= this.#releaseAt) this.#notify(this.#becomeReady());
     if (!this.#ready) this.#notify(['EXTEND_TIMEOUT_USEC=30000000']);
     // Sent after the extension, which also moves the watchdog's deadline. A hang must be noticed before READY too.
-    if (this.#watchdogMs > 0) this.#notify(['WATCHDOG=1']);
+    if (this.#unitMs > 0) this.#notify(this.#feeding());
   }
 
-  /** Shortens the watchdog's timeout to `withinMs`. Without it, restores the unit's own timeout. */
-  watch(withinMs?: number): void {
-    const ms = Math.min(this.#watchdogMs, withinMs ?? Number.POSITIVE_INFINITY);
-    if (this.#watchdogMs === 0 || ms === this.#watchedMs) return;
-    this.#watchedMs = ms;
-    this.#notify([`WATCHDOG_USEC=${Math.round(ms * 1_000)}`]);
+  /** `killAt`: when the server must have been fenced, ms since boot. Without a lease, the unit's own timeout applies. */
+  watch(killAt: () => number | undefined): void {
+    this.#killAt = killAt;
+  }
+
+  leaseChanged(): void {
+    if (this.#timeoutMs() !== this.#fedMs) this.#notify(this.#feeding());
+  }
+
+  #timeoutMs(): number {
+    const killAt = this.#killAt();
+    return Math.min(
+      this.#unitMs,
+      killAt === undefined ? this.#unitMs : watchdogMs(this.#clock.now().mono, killAt),
+    );
+  }
+
+  /** The timeout is named each time, because the keeper sets it too. */
+  #feeding(): readonly string[] {
+    this.#fedMs = this.#timeoutMs();
+    return this.#unitMs > 0 ? ['WATCHDOG=1', watchdogLine(this.#fedMs)] : [];
   }
 
   reloading(): void {
@@ -108,6 +127,6 @@ export class Supervision {
 
   /** If the agent ends by itself, this turns systemd's watchdog off, until it is fed again. */
   stopping(): void {
-    this.#notify(['STOPPING=1', 'STATUS=stopping', ...(this.#watchdogMs > 0 ? ['WATCHDOG=1'] : [])]);
+    this.#notify(['STOPPING=1', 'STATUS=stopping', ...this.#feeding()]);
   }
 }

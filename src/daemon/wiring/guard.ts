@@ -19,6 +19,7 @@ import { defaultTerms } from '../../model/lease.ts';
 import type { Log } from '../../model/log.ts';
 import { withNotes } from '../../model/note.ts';
 import type { AgentState } from '../../model/state.ts';
+import { keeperOf } from './keeper.ts';
 import type { Opened } from './open.ts';
 import { watchOf } from './watch.ts';
 
@@ -75,7 +76,7 @@ export const guardOf = (
   opened: Opened,
   log: Log,
   { runtime, environment }: { readonly runtime: string; readonly environment: RenewalDeps['environment'] },
-): ((hooks: Pick<GuardDeps, 'wake' | 'keeps'> & Pick<ProberDeps, 'resigned'>) => Guard) => {
+): ((hooks: Pick<GuardDeps, 'wake' | 'leaseChanged'> & Pick<ProberDeps, 'resigned'>) => Guard) => {
   const { adapters, state, agent, proofs } = opened;
   const { clock, sql, units, processes } = adapters;
   const fencingPorts = {
@@ -109,8 +110,8 @@ export const guardOf = (
         // Uses `latest`, because an inherited lease may expire before the first pass ends.
         return requestRenewal(guarded, latest, deps, terms.deadlineMs);
       },
-      fenceServer: async (guarded) => {
-        const result = await fenceServer(guarded, fencingPorts, terms.closeMs);
+      fenceServer: async (guarded, withinMs) => {
+        const result = await fenceServer(guarded, fencingPorts, withinMs);
         if (result.by === 'stop') markFenced(runtime, guarded, { by: 'stop', cause: 'fence' });
         return result;
       },
@@ -118,6 +119,7 @@ export const guardOf = (
         await state.update(withFencedNote(closed));
         file.removeClosed();
       },
+      tellKeeper: keeperOf(opened, log, { runtime, environment }),
       ...hooks,
     });
     agent.onFacts(() => guard.noticePass());

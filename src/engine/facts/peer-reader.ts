@@ -50,7 +50,7 @@ const differs = (now: Heard, before: Heard | undefined): boolean =>
   (now.news && newsId(now.news)) !== (before?.news && newsId(before.news));
 
 /** The ages in a status count from when it was made. */
-const aged = ({ answer, at }: Heard, now: number): PeerAnswer => {
+export const aged = ({ answer, at }: Pick<Heard, 'answer' | 'at'>, now: number): PeerAnswer => {
   const { status } = answer;
   if (status === undefined) return answer;
   const { ageMs, lastProofMs } = status;

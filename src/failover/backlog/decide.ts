@@ -9,6 +9,8 @@ export interface Throttle {
 
 export interface ThrottleInput {
   readonly limitSeconds: number;
+  /** A delay begins only while every successor falls behind. */
+  readonly onlyIfSaturated?: boolean | undefined;
   /** The longest delay that the server is given. */
   readonly mostMs: number;
   /** The smallest first. */
@@ -35,6 +37,8 @@ const pacerOf = ({ limitSeconds, backlogs }: ThrottleInput): SuccessorBacklog | 
  * each step of the backlog, which is taken as it will be at the next call.
  */
 export const decideThrottle = (input: ThrottleInput, before: Throttle): Throttle => {
+  const mayBegin = !input.onlyIfSaturated || input.backlogs.every(({ fallsBehind }) => fallsBehind);
+  if (before.delayMs === 0 && !mayBegin) return unthrottled;
   const pacer = pacerOf(input);
   // One answer may just have been late.
   if (pacer === undefined) return before.pacer === undefined ? unthrottled : { delayMs: before.delayMs };

@@ -35,3 +35,18 @@ export const estimateOf = (samples: readonly Sample[], mono: number): Estimate =
     first === last ? 0 : (last.left * (last.mono - first.mono)) / (last.applied - first.applied);
   return { seconds: Math.round((applyMs + stillMs) / 100) / 10, isStalled: stillMs >= stalledMs };
 };
+
+/** The longest time between two readings of an applier that advances all the time, and the shortest in which a backlog counts as growing; ms. */
+const steadyMs = 2_500;
+
+/** Whether the applier works all the time, and its backlog grows all the same. A long statement does not do that, nor a replica that was away. */
+export const isFallingBehind = (samples: readonly Sample[], mono: number): boolean => {
+  const steady = samples.slice(
+    samples.findLastIndex((one, i) => (samples[i + 1]?.mono ?? mono) - one.mono > steadyMs) + 1,
+  );
+  const first = steady[0];
+  const last = steady.at(-1);
+  return (
+    first !== undefined && last !== undefined && last.mono - first.mono >= steadyMs && last.left > first.left
+  );
+};

@@ -15,6 +15,7 @@ export interface SuccessorBacklog {
   readonly seconds: number;
   /** Its agent has measured that, and its applier advances. Otherwise slower writers would not help it. */
   readonly advances: boolean;
+  readonly fallsBehind?: true;
 }
 
 export interface BacklogInput {
@@ -42,11 +43,18 @@ export const successorBacklogs = ({
       const { passive, delaySeconds, rebuilds, lagSeconds } = serverReport.anyAge(status, service);
       if (passive !== undefined || delaySeconds || rebuilds) return [];
       if (isLeaving(facts, instance) || arbiter.isBarred(facts, address)) return [];
-      const { applySeconds, applyStalled } = backlogReport.anyAge(status, service);
+      const { applySeconds, applyStalled, fallsBehind } = backlogReport.anyAge(status, service);
       const seconds = applySeconds ?? (status.serving ?? { lagSeconds }).lagSeconds;
       return seconds === undefined
         ? []
-        : [{ instance, seconds, advances: applySeconds !== undefined && !applyStalled }];
+        : [
+            {
+              instance,
+              seconds,
+              advances: applySeconds !== undefined && !applyStalled,
+              ...(fallsBehind && { fallsBehind }),
+            },
+          ];
     })
     .toSorted((a, b) => a.seconds - b.seconds);
 };

@@ -8,6 +8,7 @@ import { activationOf, highestClaim, lastActivated } from '../../cluster/record/
 import { newestVoters } from '../../cluster/voters/listed.ts';
 import type { Ballot, Election, Outage, OutageCause } from '../../model/election.ts';
 import type { Facts } from '../../model/facts.ts';
+import { defaultTerms } from '../../model/lease.ts';
 import { lastKnown } from '../../model/reading.ts';
 import { staleAfterMs } from '../../model/report.ts';
 import type { ClaimEntry, RoleRecord } from '../../model/roles.ts';
@@ -24,9 +25,9 @@ import type { ElectionInput } from './input.ts';
 export const patienceMs = {
   /** A crashed server with little to replay is back before an election would end. */
   starting: 1_000,
-  /** A second more than the lease, so a pause that the primary would ride out starts no election. */
-  silent: 4_000,
-  /** A server that still sends its log may be writable until its agent has been unreachable for this long. */
+  /** The lease, so a pause that the primary would ride out starts no election. */
+  silent: defaultTerms.leaseMs,
+  /** Its host is up and its server still sends its log, so the next agent may make it writable again. */
   sending: staleAfterMs,
   /** The receivers have given up on the server three seconds earlier. */
   hung: 7_000,
@@ -89,10 +90,13 @@ const isDue = (
       return true;
     case 'down':
       return report?.starts !== true || input.at.mono - since >= patienceMs.starting;
-    case 'silent':
+    case 'silent': {
+      // A receiver takes longer than this to notice that a host is gone.
+      const isUp = isSent && !peerOf(input, top.holder.instance)?.unreachable;
       return (
-        Math.min(forMs, input.at.mono - input.askedAt) >= (isSent ? patienceMs.sending : patienceMs.silent)
+        Math.min(forMs, input.at.mono - input.askedAt) >= (isUp ? patienceMs.sending : patienceMs.silent)
       );
+    }
     case 'hung':
       // The holder cannot tell a server that hangs from one that is only slow to accept a connection.
       return !isOwn && !isSent && forMs >= patienceMs.hung;

@@ -34,16 +34,16 @@ const killMs = 300;
 /** A signal that never aborts: fencing goes on even if the agent is stopping. */
 const always = (): AbortSignal => new AbortController().signal;
 
-/** Fences the server: by read_only, or else by a kill. Returns within `closeMs` (F), whatever hangs. */
+/** Fences the server: by read_only, or else by a kill. Returns within `withinMs` whatever hangs, but always has the time for a kill. */
 export const fenceServer = async (
   server: Fenceable,
   ports: FencePorts,
-  closeMs: number,
+  withinMs: number,
 ): Promise<FenceResult> => {
   const { clock, fence, kill } = ports;
   const started = clock.now().mono;
   const ms = (): number => clock.now().mono - started;
-  const limits = { signal: always(), deadlineMs: Math.max(0, closeMs - killMs) };
+  const limits = { signal: always(), deadlineMs: Math.max(0, withinMs - killMs) };
   let wasOpen = false;
   try {
     const left = budget(limits, () => clock.now().mono);

@@ -12,8 +12,8 @@ import { type Activation, isSameActivation } from './held-lease.ts';
 export interface FencerDeps {
   readonly clock: Clock;
   readonly log: Log;
-  /** Runs the fencing steps. Never rejects; ends within F. */
-  readonly fenceServer: (guarded: Guarded) => Promise<FenceResult>;
+  /** Runs the fencing steps. Never rejects; ends in time. */
+  readonly fenceServer: (guarded: Guarded, withinMs: number) => Promise<FenceResult>;
   /** Records on disk that the agent itself fenced the server. */
   readonly noteClosed: (closed: FencedRecord) => Promise<void>;
   /** Starts the next cycle early. */
@@ -50,8 +50,8 @@ export class Fencer {
   }
 
   /** Starts fencing. `done` is called once the server can take no more writes. */
-  start(guarded: Guarded, because: string, done: () => void): void {
-    this.#running = this.#fence(guarded, because, done).finally(() => {
+  start(guarded: Guarded, because: string, withinMs: number, done: () => void): void {
+    this.#running = this.#fence(guarded, because, withinMs, done).finally(() => {
       this.#running = undefined;
     });
   }
@@ -88,11 +88,11 @@ export class Fencer {
     });
   }
 
-  async #fence(guarded: Guarded, because: string, done: () => void): Promise<void> {
-    const { fenceServer: climb, log, clock } = this.#deps;
+  async #fence(guarded: Guarded, because: string, withinMs: number, done: () => void): Promise<void> {
+    const { fenceServer, log, clock } = this.#deps;
     const { service, epoch, start, note } = guarded;
     const since = clock.now().wall;
-    const { by, ms, because: problem, wasOpen } = await climb(guarded);
+    const { by, ms, because: problem, wasOpen } = await fenceServer(guarded, withinMs);
     const isOwn = wasOpen || (this.#tried !== undefined && isSameActivation(this.#tried, guarded));
     this.#tried = by === 'nothing' && isOwn ? guarded : undefined;
     if (by === 'nothing') {

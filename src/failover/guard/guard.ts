@@ -7,7 +7,14 @@
 
 import { Wakeups } from '../../host/clock/wakeups.ts';
 import type { LeaseFile } from '../../host/lease/port.ts';
-import type { Guarded, GuardedView, LeaseTerms, LeaseView } from '../../model/lease.ts';
+import {
+  enforcement,
+  type Guarded,
+  type GuardedView,
+  type LeaseRecord,
+  type LeaseTerms,
+  type LeaseView,
+} from '../../model/lease.ts';
 import type { Serving } from '../../model/verdict.ts';
 import type { RenewalResult } from '../lease/decide.ts';
 import { leaseEnd } from '../lease/terms.ts';
@@ -31,8 +38,9 @@ export interface GuardDeps extends FencerDeps {
   readonly file: LeaseFile;
   /** Undefined before the first pass. */
   readonly present: () => LatestPass | undefined;
-  /** Called with whether this agent holds a lease. While it does, a hang must be noticed within W. */
-  readonly keeps: (keeps: boolean) => void;
+  readonly leaseChanged: () => void;
+  /** Called at least after each request for a renewal. `isWanted`: the keeper may renew that lease. */
+  readonly tellKeeper: (lease: LeaseRecord | undefined, isWanted: boolean) => void;
   readonly probe: Probing;
   /** Requests a renewal. Never rejects; answers within D. */
   readonly prove: (guarded: Guarded) => Promise<RenewalResult>;
@@ -40,7 +48,7 @@ export interface GuardDeps extends FencerDeps {
   readonly watch: Pick<WritableWatch, 'run' | 'lastPoll'>;
 }
 
-/** Interval between checks of the clock, ms. Much less than the margin that W leaves. */
+/** Interval between checks of the clock, ms. One is also made at the end of the lease. */
 const checkMs = 200;
 
 /** A takeover or an operator made the server writable. Its agent has a short, fixed time to claim, and serves no clients. */
@@ -58,11 +66,13 @@ export class Guard {
   #hasSeenPass = false;
   /** Why the last renewal failed. */
   #missing = 'the lease has not been renewed yet';
+  /** The voters would renew the lease, but this host must not hold one. */
+  #isWithheld = false;
   #longestPauseMs = 0;
 
   constructor(deps: GuardDeps) {
     this.#deps = deps;
-    this.#lease = new HeldLease(deps.file, deps.pid, deps.keeps);
+    this.#lease = new HeldLease(deps.file, deps.pid, deps.leaseChanged);
     this.#fencer = new Fencer(deps);
     this.#checks = new Wakeups(deps.clock);
     this.#renewals = new Wakeups(deps.clock);
@@ -85,6 +95,12 @@ export class Guard {
   get remainingMs(): number | undefined {
     const lease = this.#lease.now;
     return lease === undefined ? undefined : lease.end - this.#deps.clock.now().mono;
+  }
+
+  /** When this agent must have fenced its server, ms since boot. Undefined while it keeps no lease. After a stall, the keeper's renewals count. */
+  get killAt(): number | undefined {
+    this.#lease.renewed();
+    return this.#lease.killAt;
   }
 
   get lastPoll(): WritableWatch['lastPoll'] {
@@ -153,8 +169,19 @@ export class Guard {
     while (!signal.aborted) {
       const started = clock.now().mono;
       await this.renew();
+      this.#tellKeeper();
       await this.#renewals.wait(Math.max(0, terms.pollMs - (clock.now().mono - started)), signal);
     }
+  }
+
+  #tellKeeper(): void {
+    const target = this.#target;
+    const isWanted =
+      target !== undefined &&
+      !this.#isWithheld &&
+      this.#fencer.running === undefined &&
+      this.#deps.probe.stalled(target) === undefined;
+    this.#deps.tellKeeper(this.#lease.own, isWanted);
   }
 
   /** Takes in what the newest pass saw, and fences a server that has no valid lease. */
@@ -192,6 +219,7 @@ export class Guard {
     const renewal = await prove(asked);
     const target = this.#target;
     if (target?.epoch !== asked.epoch || this.#fencer.running !== undefined) return;
+    if (renewal.kind !== 'none' || renewal.isWithheld) this.#isWithheld = renewal.kind !== 'proved';
     const missing = renewal.kind === 'proved' ? probe.stalled(target) : renewal.because;
     if (missing !== undefined) {
       this.#missing = missing;
@@ -266,13 +294,15 @@ export class Guard {
     const now = this.#deps.clock.now().mono;
     const { closed } = this.#fencer;
     const isAgain = closed !== undefined && isSameActivation(closed, guarded);
-    this.#lease.adopt(guarded, isAgain ? now : Math.min(left, leaseEnd(now, this.#deps.terms)));
+    this.#lease.adopt(guarded, now, isAgain ? now : Math.min(left, leaseEnd(now, this.#deps.terms)));
   }
 
   #fence(guarded: Guarded, because: string): void {
-    this.#fencer.start(guarded, because, () => {
+    const leftMs = (this.killAt ?? Number.POSITIVE_INFINITY) - this.#deps.clock.now().mono;
+    this.#fencer.start(guarded, because, Math.min(leftMs, enforcement.fenceMs), () => {
       this.#lease.drop();
       this.#target = undefined;
     });
+    this.#tellKeeper();
   }
 }

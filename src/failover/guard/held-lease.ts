@@ -1,8 +1,9 @@
 /** Stores the lease of this host's server: in memory for this agent, and in the runtime directory for after its exit. */
-import { isDeepStrictEqual } from 'node:util';
+
 import type { LeaseFile } from '../../host/lease/port.ts';
 import { messageOf } from '../../lib/message.ts';
-import type { Guarded } from '../../model/lease.ts';
+import type { Guarded, LeaseRecord } from '../../model/lease.ts';
+import { killTime } from '../lease/terms.ts';
 
 export interface Lease {
   readonly guarded: Guarded;
@@ -17,6 +18,9 @@ export type Activation = Pick<Guarded, 'epoch' | 'start'>;
 export const isSameActivation = (a: Activation, b: Activation): boolean =>
   a.epoch === b.epoch && a.start === b.start;
 
+/** As the launcher compares them. */
+const isSameText = (a: Guarded, b: Guarded): boolean => JSON.stringify(a) === JSON.stringify(b);
+
 export class HeldLease {
   #lease: Lease | undefined;
   /** End of a lease left by an agent of another version, ms since boot. No lease without a renewal lasts longer. */
@@ -28,10 +32,9 @@ export class HeldLease {
   readonly #file: LeaseFile;
   readonly #pid: number;
 
-  readonly #onChange: (keeps: boolean) => void;
+  readonly #onChange: () => void;
 
-  /** `onChange` is called with whether this agent itself keeps a lease. One that is only inherited is ended by the fencing unit. */
-  constructor(file: LeaseFile, pid: number, onChange: (keeps: boolean) => void) {
+  constructor(file: LeaseFile, pid: number, onChange: () => void) {
     this.#file = file;
     this.#pid = pid;
     this.#onChange = onChange;
@@ -39,6 +42,18 @@ export class HeldLease {
 
   get now(): Lease | undefined {
     return this.#lease;
+  }
+
+  /** The lease that this agent itself keeps. One that is only inherited is ended by the fencing unit. */
+  get own(): LeaseRecord | undefined {
+    const lease = this.#isInherited ? undefined : this.#lease;
+    return lease && { guarded: lease.guarded, end: lease.end, pid: this.#pid };
+  }
+
+  /** When the server of that lease must have been fenced, ms since boot. For one without an epoch, a successor waits by the longest terms. */
+  get killAt(): number | undefined {
+    const { own } = this;
+    return own && (own.guarded.until === undefined ? killTime(own.end) : Number.POSITIVE_INFINITY);
   }
 
   /** Takes over the previous agent's lease with its expiry unchanged. */
@@ -56,14 +71,17 @@ export class HeldLease {
   }
 
   /**
-   * The lease. An inherited one is first extended by any renewal of hostkeel.renew.service. The extension is not written: the
-   * fencing unit reads the renewal too, and keeps waiting until this agent has renewed the lease itself.
+   * The lease, extended by any renewal of the keeper or of hostkeel.renew.service. The extension is not written: the fencing unit reads
+   * the renewal too, and keeps waiting until this agent has renewed the lease itself.
    */
   renewed(): Lease | undefined {
     const lease = this.#lease;
-    const renewal = this.#isInherited ? this.#file.renewal() : undefined;
-    if (lease && renewal && renewal.end > lease.end && isDeepStrictEqual(renewal.guarded, lease.guarded))
-      this.#lease = { ...lease, end: renewal.end, because: 'it was renewed while the agent restarted' };
+    const renewal = lease && this.#file.renewal();
+    if (lease && renewal && renewal.end > lease.end && isSameText(renewal.guarded, lease.guarded)) {
+      const because = `it was renewed while the agent ${this.#isInherited ? 'restarted' : 'was late'}`;
+      this.#lease = { ...lease, end: renewal.end, because };
+      this.#onChange();
+    }
     return this.#lease;
   }
 
@@ -87,7 +105,7 @@ export class HeldLease {
     this.#lease = lease;
     this.#isInherited = false;
     this.#limit = Number.POSITIVE_INFINITY;
-    this.#onChange(true);
+    this.#onChange();
     return undefined;
   }
 
@@ -96,10 +114,10 @@ export class HeldLease {
    * agent that kept no lease. A server without an epoch has its own deadline. A lease that this version cannot read is not
    * extended.
    */
-  adopt(guarded: Guarded, end: number): void {
+  adopt(guarded: Guarded, now: number, end: number): void {
     this.set({
       guarded,
-      end: guarded.until ?? Math.min(end, this.#limit),
+      end: guarded.until ?? Math.max(now, Math.min(end, this.#limit)),
       because: 'the server was found writable',
     });
   }
@@ -109,6 +127,6 @@ export class HeldLease {
     this.#isInherited = false;
     this.#isInFile = false;
     this.#file.remove();
-    this.#onChange(false);
+    this.#onChange();
   }
 }

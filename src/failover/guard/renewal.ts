@@ -11,7 +11,7 @@ import { budget, withDeadline } from '../../lib/deadline.ts';
 import { messageOf } from '../../lib/message.ts';
 import type { CallContext } from '../../model/call.ts';
 import type { Facts } from '../../model/facts.ts';
-import type { Guarded } from '../../model/lease.ts';
+import { defaultTerms, type Guarded } from '../../model/lease.ts';
 import type { PeerAnswer } from '../../model/peer.ts';
 import { lastKnown } from '../../model/reading.ts';
 import { type ClaimEntry, type RoleRecord, roleKeys, type VotersEntry } from '../../model/roles.ts';
@@ -19,7 +19,12 @@ import type { SecretBundle } from '../../model/secret.ts';
 import type { AgentState } from '../../model/state.ts';
 import type { Peers } from '../../providers/peers/port.ts';
 import type { RoleStore } from '../../providers/role-store/port.ts';
-import { type RenewalResult, renewalFromStore, renewalFromVoters } from '../lease/decide.ts';
+import {
+  type RenewalResult,
+  renewalFromStore,
+  renewalFromVoters,
+  type VoterAnswers,
+} from '../lease/decide.ts';
 import { type Environment, missingFenceUnit } from './fence-unit-check.ts';
 
 /** The sources of a renewal. */
@@ -186,9 +191,30 @@ export const requestRenewal = async (
       const closer =
         units === undefined ? undefined : missingFenceUnit(units, guarded, clock, deps.environment);
       const [renewal, missing] = await Promise.all([askAll(asking, { signal, deadlineMs }), closer]);
-      return renewal.kind === 'proved' && missing !== undefined ? none(missing) : renewal;
+      return renewal.kind === 'proved' && missing !== undefined
+        ? { kind: 'none', because: missing, isWithheld: true }
+        : renewal;
     });
   } catch (error) {
     return none(`the lease renewal timed out: ${messageOf(error)}`);
   }
+};
+
+/** For the keeper, which has no vote and no store. Never rejects; answers within D. */
+export const renewalFromOthers = (
+  { key, ...question }: Omit<VoterAnswers, 'acknowledged' | 'answers'> & Pick<RenewalRequest, 'key'>,
+  peers: Peers,
+): Promise<RenewalResult> => {
+  const { epoch, self, list } = question;
+  const answers: PeerAnswer[] = [];
+  const result = (): RenewalResult => renewalFromVoters({ ...question, acknowledged: undefined, answers });
+  const decided = Promise.withResolvers<unknown>();
+  const ctx = { signal: AbortSignal.timeout(defaultTerms.deadlineMs), deadlineMs: defaultTerms.deadlineMs };
+  const asked = list.members
+    .filter(({ instance }) => instance !== self)
+    .map(async (voter) => {
+      if (key) answers.push(...(await peers.ask([voter], key, { wake: false, lease: epoch }, ctx)));
+      if (result().kind !== 'none') decided.resolve(undefined);
+    });
+  return Promise.race([decided.promise, Promise.allSettled(asked)]).then(result);
 };

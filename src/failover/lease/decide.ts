@@ -13,7 +13,8 @@ export type RenewalResult =
   | { readonly kind: 'proved'; readonly because: string }
   /** A higher epoch exists, so the server is fenced at once. */
   | { readonly kind: 'higher'; readonly epoch: number; readonly because: string }
-  | { readonly kind: 'none'; readonly because: string };
+  /** `isWithheld`: it was granted, but nothing would enforce it. */
+  | { readonly kind: 'none'; readonly because: string; readonly isWithheld?: true };
 
 export interface VoterAnswers {
   /** The primary's own epoch. */

@@ -4,7 +4,7 @@
  */
 import type { RolesConfig } from '../../model/config.ts';
 import type { LeaseTerms } from '../../model/lease.ts';
-import { defaultTerms } from '../../model/lease.ts';
+import { defaultTerms, enforcement } from '../../model/lease.ts';
 import type { ClaimEntry, HolderTerms } from '../../model/roles.ts';
 
 /** The terms that a claimant records in its entry. */
@@ -34,6 +34,13 @@ export const termsOf = ({ terms }: Pick<ClaimEntry, 'terms'>, store: RolesConfig
 
 /** When a renewed lease expires. `t0` is the instant before the renewal was requested. */
 export const leaseEnd = (t0: number, terms: LeaseTerms): number => t0 + terms.leaseMs;
+
+/** When the server of a lease with this end is killed, unless it has been fenced. */
+export const killTime = (end: number): number => end + enforcement.graceMs;
+
+/** The timeout for systemd's watchdog. It never reaches beyond the time of the kill, so a successor need not wait for it. */
+export const watchdogMs = (now: number, killAt: number): number =>
+  Math.max(0, Math.min(enforcement.watchdogMs, killAt - now));
 
 /** The message for a lease that expired `ago` ms ago with no agent to renew it. */
 export const unrenewed = (ago: number): string =>

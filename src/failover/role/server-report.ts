@@ -66,9 +66,14 @@ export const serverReport = declareReport('A replicated database server', {
   delayedSince: field.number('when it became the delayed replica, Unix ms'),
   declined: field.text('the id of the switchover that this host has given up'),
   blockers: z
-    .object({ id: z.string(), found: z.array(z.string()), behind: z.boolean().optional() })
+    .object({
+      id: z.string(),
+      found: z.array(z.string()),
+      behind: z.boolean().optional(),
+      catchesUp: z.boolean().optional(),
+    })
     .describe(
-      'its answer to the inquiry `id` before a switchover: the clients in the way, and whether it is too far behind',
+      'its answer to the inquiry `id` before a switchover: the clients in the way, whether it is too far behind, and whether it has yet to nearly catch up',
     ),
   checkpoint: z
     .object({ running: z.boolean(), doneFor: z.string().optional() })

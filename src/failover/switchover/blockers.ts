@@ -23,6 +23,8 @@ export interface Answers {
   readonly blockers: readonly Objection[];
   /** The successor has a backlog, which disconnecting a client would not clear. */
   readonly behind: boolean;
+  /** The successor has a smaller backlog, for which the writes would stall too. */
+  readonly catchesUp?: true;
   /** For the plan: the transactions whose rollback would take long. They block nothing. */
   readonly rollbacks?: readonly string[];
 }
@@ -52,6 +54,7 @@ export const answersTo = ({ id, from, to }: Inquiry, facts: Facts, own: PeerStat
     complete: foundOn(from) !== undefined && foundOn(to) !== undefined,
     blockers: [...objections(from, 'become read-only'), ...objections(to, 'apply the last commits')],
     behind: answerOf(to)?.behind === true,
+    ...(answerOf(to)?.catchesUp && { catchesUp: true }),
     ...(rollbacks.length > 0 && { rollbacks }),
   };
 };

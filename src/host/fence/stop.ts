@@ -16,7 +16,7 @@ interface Ports {
 }
 
 const pollMs = 25;
-/** How long stragglers get to end by themselves, ms. */
+/** How long stragglers get to end by themselves, ms. A short fence gives them less. */
 const stragglerMs = 1_000;
 
 const allExist = (paths: readonly string[]): Promise<boolean> =>
@@ -39,7 +39,7 @@ export const withStopFence = (other: FenceDriver, { clock, units, processes }: P
     wasOpen();
     const argv = ['systemctl', 'kill', '--kill-who=main', `--signal=${stop.signal}`, '--', unit];
     if (!isSent) await processes.run(argv, {}, left());
-    const graceEnd = clock.now().mono + stragglerMs;
+    const graceEnd = clock.now().mono + Math.min(stragglerMs, left().deadlineMs * 0.6);
     await poll({ everyMs: pollMs, clock }, async () => {
       if (await isOver()) return undefined;
       // Again and again: after the first signal, a process may block on its last message to the client.

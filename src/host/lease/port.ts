@@ -14,7 +14,7 @@ export interface LeaseFile {
   write(record: LeaseRecord): void;
   /** Removes the lease and its renewal. */
   remove(): void;
-  /** The newest renewal by hostkeel.renew.service. It counts only for a lease with the same `guarded`. */
+  /** The newest renewal by the keeper or by hostkeel.renew.service. It counts only for a lease with the same `guarded`. */
   renewal(): LeaseRecord | undefined;
   leaveRenewal(record: LeaseRecord): void;
   /** What the fencing unit did. It is kept until the agent has noted it on disk, in case the agent dies first. */

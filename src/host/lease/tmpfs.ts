@@ -20,9 +20,9 @@ const textOf = (path: string): string | undefined => {
 };
 
 /** Readers see the old content or the new. Nothing in it is secret. */
-const replace = (path: string, text: string): void => {
-  writeFileSync(`${path}.new`, text, { mode: 0o644 });
-  renameSync(`${path}.new`, path);
+const replace = (path: string, text: string, next = `${path}.new`): void => {
+  writeFileSync(next, text, { mode: 0o644 });
+  renameSync(next, path);
 };
 
 const leaseAt = (path: string): LeaseRecord | undefined => {
@@ -48,7 +48,8 @@ export const tmpfsLease = (runtime: string): LeaseFile => {
       for (const path of [lease, renewal]) rmSync(path, { force: true });
     },
     renewal: () => leaseAt(renewal),
-    leaveRenewal: (record) => replace(renewal, encodeLease(record)),
+    // The keeper and hostkeel.renew.service may write at once.
+    leaveRenewal: (record) => replace(renewal, encodeLease(record), `${renewal}.${process.pid}`),
     closed() {
       const text = textOf(closed);
       return text === undefined ? undefined : decodeFenced(text);

@@ -33,6 +33,9 @@ const send = (address: Buffer, message: string): void => {
   }
 };
 
+/** Restarts the watchdog with this timeout. Zero would turn it off. */
+export const watchdogLine = (ms: number): string => `WATCHDOG_USEC=${Math.max(1, Math.round(ms * 1_000))}`;
+
 /**
  * Sends lines such as `READY=1` to the service manager; does nothing without a NOTIFY_SOCKET. Newlines
  * inside a line would be read as lines of their own and become spaces.

@@ -8,7 +8,9 @@ import type { Peers } from './port.ts';
 let asker: Asker | undefined;
 
 /** Every agent of a cluster listens on the same port: that of `api.peer_listen`. */
+export const peerPortOf = ({ api }: AgentConfig): number => Number(api.peerListen.split(':').at(-1));
+
 export const createPeers = (config: AgentConfig, { http }: { readonly http: Http }): Peers => {
   asker ??= newAsker();
-  return createHttpPeers({ http, asker, port: Number(config.api.peerListen.split(':').at(-1)) });
+  return createHttpPeers({ http, asker, port: peerPortOf(config) });
 };

@@ -121,6 +121,7 @@ export const publish = (observed: Observed): Published => {
         id: blockers.inquiry.id,
         found: blockers.found,
         behind: blockers.behind === true,
+        ...(blockers.catchesUp && { catchesUp: true }),
       },
     }),
   };

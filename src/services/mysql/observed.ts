@@ -262,6 +262,8 @@ export interface Blockers extends Blocking {
   readonly inquiry: Inquiry;
   /** The successor needs longer to apply what it has received than writes may stall. */
   readonly behind?: true;
+  /** The successor has not nearly caught up. */
+  readonly catchesUp?: true;
   /** The primary has yet to close its clients' sessions, and does not answer until then. */
   readonly closing?: true;
 }

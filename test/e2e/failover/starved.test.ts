@@ -1,4 +1,7 @@
-/** Beside thirty busy processes, a primary's agent is killed: the next one renews the lease before the server is fenced. */
+/** Beside dozens of busy processes, a primary's agent is killed or stalls. Its server goes on while it has a lease, and ends in time without one. */
+import { rolesOf } from '../../support/postgresql/cluster.ts';
+import { defaultTerms } from '../../../src/model/lease.ts';
+import { type Host } from '../../../lab/bed/types.ts';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { weighAsSessions } from '../../../lab/bed/cgroup.ts';
 import { faultsOf, startLoad } from '../../../lab/client/load.ts';
@@ -22,7 +25,37 @@ const delegate = `for tree in /sys/fs/cgroup/cpu /sys/fs/cgroup/cpuacct; do
 done
 systemctl daemon-reexec`;
 
-const busy = 'for n in $(seq 30); do setsid sha1sum /dev/zero & done; wait';
+/** Returns what ends them. */
+const keepBusy = async (host: Host, count: number): Promise<() => Promise<unknown>> => {
+  weighAsSessions(count);
+  const busy = `for n in $(seq ${count}); do setsid sha1sum /dev/zero & done; wait`;
+  await host.run(['systemd-run', '--collect', '--unit=busy', '--property=RuntimeMaxSec=60', 'sh', '-c', busy]);
+  return async () => {
+    await host.exec(['systemctl', 'stop', 'busy']);
+    weighAsSessions(1);
+  };
+};
+
+const untilKept = (host: Host): Promise<unknown> =>
+  expect.poll(async () => (await host.exec(['pgrep', '-f', 'keeper.mjs'])).code, { timeout: 30_000 }).toBe(0);
+
+/**
+ * Sends the signal $1 to the agent, and to the keeper unless $2 is set, just before their lease ends. That leaves systemd the least time. Prints
+ * how many ms after that end the server was killed or fenced in order.
+ */
+const untilFenced = `exec {never}<> <(:)
+source <(sed '$d' /usr/lib/hostkeel/agent)
+read_lease /run/hostkeel/lease
+server=$(systemctl show -P MainPID "$unit") agent=$(systemctl show -P MainPID hostkeel) keeper=$(pgrep -P $agent -f keeper.mjs)
+touch /run/watching
+until read_lease /run/hostkeel/lease; over=$end; take_renewal /run/hostkeel/renewal; boot_ms; ((now > over - 80)); do read -rt 0.01 -u $never; done
+[[ -n $2 ]] && keeper=
+kill -$1 $agent $keeper
+while read -r -d '' status </proc/$server/status; [[ -n $status && ! $status =~ State:.Z|ShdPnd:.[0-9a-f]*[13579bdf]..[^0-9a-f] ]]; do
+  [[ -e /run/hostkeel/lease-ended ]] && read -r _ ended </run/hostkeel/lease-ended && ((ended == end)) && break
+  status=; read -rt 0.02 -u $never
+done 2>/dev/null
+boot_ms; rm /run/watching; echo $((now - over))`;
 
 /** Prints how many ms the next agent took to renew the lease. */
 const killAgent = `pid=$(systemctl show -P MainPID hostkeel) from=\${EPOCHREALTIME/./}
@@ -46,7 +79,7 @@ describe.each(['mariadb', 'postgresql'] as const)('%s', (server) => {
   it('takes every write, also through a restart that takes longer than a lease', async () => {
     await untilConverged(cluster.hosts, 240_000);
     const primary = await primaryHostOf(cluster.hosts);
-    await primary.run(['sh', '-ec', delegate]);
+    for (const host of cluster.hosts) await host.run(['sh', '-ec', delegate]);
     const load = await startLoad(cluster, { idle: false, watchMs: 500 });
     const start = await shownOf(primary, unitOf(primary), 'InvocationID');
     onTestFinished(() => weighAsSessions(1));
@@ -55,7 +88,7 @@ describe.each(['mariadb', 'postgresql'] as const)('%s', (server) => {
     await expectNoGap(load, () => primary.run(['systemctl', 'restart', '--no-block', 'hostkeel']));
     await undo();
 
-    await primary.run(['systemd-run', '--unit=busy', '--property=RuntimeMaxSec=30', 'sh', '-c', busy]);
+    const calm = await keepBusy(primary, 30);
     console.log(await primary.run(['sh', '-c', 'grep . /sys/fs/cgroup/cpu/*.slice/*/cpu.shares; :']));
     for (let round = 1; round <= 3; round++) {
       await load.untilAcknowledged(Date.now() + 4_000, [primary], 20_000);
@@ -63,10 +96,59 @@ describe.each(['mariadb', 'postgresql'] as const)('%s', (server) => {
     }
     await load.untilAcknowledged(Date.now() + 4_000, [primary], 20_000);
     console.log(`load: ${await primary.run(['cat', '/proc/loadavg'])}`);
-    await primary.exec(['systemctl', 'stop', 'busy']);
+    await calm();
     expect(await shownOf(primary, unitOf(primary), 'InvocationID')).toBe(start);
     expect(await primary.journal('hostkeel.service')).not.toContain('Watchdog timeout');
     expect(await primary.journal()).not.toContain('was fenced');
     expect(faultsOf(await load.stop(cluster.hosts))).toEqual([]);
+  }, 400_000);
+
+  it('takes every write while its agent stalls for 6 s, and while one that hangs is replaced', async () => {
+    const primary = await primaryHostOf(cluster.hosts);
+    const load = await startLoad(cluster, { idle: false, watchMs: 500 });
+    const start = await shownOf(primary, unitOf(primary), 'InvocationID');
+    const agent = () => shownOf(primary, 'hostkeel', 'MainPID');
+    const pid = await agent();
+    await untilKept(primary);
+    const calm = await keepBusy(primary, 40);
+    onTestFinished(calm);
+    await primary.run(['kill', '-STOP', pid]);
+    await load.untilAcknowledged(Date.now() + 6_000, [primary], 20_000);
+    await primary.run(['kill', '-CONT', pid]);
+    await load.untilAcknowledged(Date.now() + 4_000, [primary], 20_000);
+    expect(await agent()).toBe(pid);
+    await primary.run(['kill', '-STOP', pid]);
+    await load.untilAcknowledged(Date.now() + 18_000, [primary], 40_000);
+    await calm();
+    expect(await agent()).not.toBe(pid);
+    expect(await shownOf(primary, unitOf(primary), 'InvocationID')).toBe(start);
+    const seen = await load.stop(cluster.hosts);
+    expect(faultsOf(seen)).toEqual([]);
+    expect(seen.rows.filter(({ outcome }) => outcome !== 'acknowledged')).toEqual([]);
+  }, 400_000);
+
+  it.each([
+    ['its agent and its keeper are stopped', ['STOP']],
+    ['its agent and its keeper are killed', ['KILL']],
+    ['its agent is stopped', ['STOP', 'alone']],
+  ])('is fenced within the terms of its claim, if it is cut off and %s', async (_, words) => {
+    const [primary, ...others] = await rolesOf(cluster.hosts);
+    const load = await startLoad(cluster, { idle: false, watchMs: 500 });
+    await untilKept(primary);
+    const calm = await keepBusy(primary, 40);
+    onTestFinished(calm);
+    const asFence = ['systemd-run', '--quiet', '--pipe', '--property=CPUWeight=10000', '--nice=-20', 'bash', '/run/until-fenced'];
+    await primary.writeFile('/run/until-fenced', untilFenced);
+    const fenced = primary.run([...asFence, ...words]);
+    await expect.poll(async () => (await primary.exec(['test', '-e', '/run/watching'])).code, { timeout: 30_000 }).toBe(0);
+    await cluster.bed.partition([primary.name], others.map(({ name }) => name));
+    const lateMs = Number(await fenced);
+    console.log(`${server}, ${words}: fenced ${lateMs} ms after the end of the lease`);
+    await calm();
+    await load.untilAcknowledged(Date.now(), others, 60_000);
+    await cluster.bed.heal();
+    await untilConverged(cluster.hosts, 240_000);
+    expect(faultsOf(await load.stop(cluster.hosts))).toEqual([]);
+    expect(lateMs).toBeLessThanOrEqual(defaultTerms.noticeMs + defaultTerms.closeMs);
   }, 400_000);
 });

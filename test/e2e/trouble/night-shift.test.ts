@@ -81,7 +81,7 @@ it("tells the watchdog's kill of the agent from a crash of the server", async ()
   // The next agent starts too late for the lease, as on an overloaded host.
   await primary.writeFile('/run/systemd/system/hostkeel.service.d/late.conf', '[Service]\nRestartSec=8s\n');
   await primary.run(['systemctl', 'daemon-reload']);
-  await primary.run(['systemctl', 'kill', '--kill-who=main', '--signal=STOP', 'hostkeel']);
+  await primary.run(['systemctl', 'kill', '--signal=STOP', 'hostkeel']);
   await untilListed(primary, 'watchdog', "the agent started .*systemd's watchdog had killed it");
   // A server that takes over a second to stop is killed.
   await untilListed(primary, 'fence', 'it had been (stopped|killed), because no agent ran to renew');

@@ -6,6 +6,7 @@
 import type { FenceResult } from '../../../src/failover/guard/fence.ts';
 import type { Guard, LatestPass } from '../../../src/failover/guard/guard.ts';
 import type { RenewalResult } from '../../../src/failover/lease/decide.ts';
+import { killTime, watchdogMs } from '../../../src/failover/lease/terms.ts';
 
 import { defaultTerms as terms } from '../../../src/model/lease.ts';
 import { FakeClock } from '../fakes/clock.ts';
@@ -87,9 +88,9 @@ export class GuardedHost {
     return { mono, guarded: guardedServer({ open, start }) };
   }
 
-  #climb(agent?: Guard): Promise<FenceResult> {
+  #climb(withinMs: number, agent?: Guard): Promise<FenceResult> {
     const wasOpen = this.#open;
-    const ms = this.#chance.number(terms.closeMs);
+    const ms = this.#chance.number(Math.max(0, withinMs));
     const close = (): FenceResult => {
       this.#open = false;
       return { by: 'read_only', wasOpen, because: '', ms };
@@ -106,7 +107,7 @@ export class GuardedHost {
         const proof = this.#proof();
         return this.#in(this.#chance.number(terms.deadlineMs), () => proof, this.#agent);
       },
-      fenceServer: () => this.#climb(this.#agent),
+      fenceServer: (_, withinMs) => this.#climb(withinMs, this.#agent),
     });
     this.#pass = undefined;
     this.#seen = undefined;
@@ -190,7 +191,7 @@ export class GuardedHost {
     if (lost === undefined) return;
     this.#agent = undefined;
     this.#later = this.#later.filter(({ agent }) => agent !== lost);
-    const noticed = hangs ? terms.noticeMs : 0;
+    const noticed = hangs ? watchdogMs(this.#now, lost.killAt ?? Number.POSITIVE_INFINITY) : 0;
     this.#after(noticed, () => {
       const end = this.#file.record?.end;
       this.#unit = end === undefined ? undefined : { end };
@@ -202,7 +203,7 @@ export class GuardedHost {
   #watchEnd(unit: { readonly end: number } | undefined): void {
     if (unit === undefined || unit !== this.#unit || this.#file.record?.end !== unit.end) return;
     if (this.#now < unit.end) this.#after(stepMs, () => this.#watchEnd(unit));
-    else void this.#climb();
+    else void this.#climb(killTime(unit.end) - this.#now);
   }
 
   async step(): Promise<void> {

@@ -226,7 +226,7 @@ export class SurroundedHost {
       this.#isWoken = true;
     };
     const guardWith = guardOf(opened, log, { runtime: this.runtime, environment: this.environment });
-    void runGuard(guardWith({ wake, keeps: () => undefined }), stop.signal);
+    void runGuard(guardWith({ wake, leaseChanged: () => undefined }), stop.signal);
     this.#agent = { agent, stop: () => stop.abort() };
   }
 

@@ -15,8 +15,6 @@ export const checkTerms = (terms: LeaseTerms): string | undefined => {
   const least = 2 * (pollMs + deadlineMs) + pauseMs;
   if (leaseMs < least)
     return `leaseMs is ${leaseMs}: below ${least} = 2 (pollMs + deadlineMs) + pauseMs one lost renewal fences a healthy primary`;
-  if (noticeMs < pauseMs)
-    return `noticeMs is ${noticeMs}: below pauseMs ${pauseMs} an ordinary pause would count as a hung agent`;
   // What the formula leaves to the margin: the drift while fencing and over C, and what is of second order.
   const skew = Math.ceil((closeMs + staleMs) * drift + (leaseMs + noticeMs) * drift ** 2);
   return marginMs < skew ? `marginMs is ${marginMs}: below ${skew} the drift is not covered` : undefined;

@@ -89,6 +89,8 @@ export const guardIn = (over: Partial<GuardDeps> = {}) => {
     said: [] as string[],
     woken: [] as string[],
     kept: [] as boolean[],
+    mandates: [] as (readonly [end: number | undefined, isWanted: boolean])[],
+    budgets: [] as number[],
     climbed: [] as Guarded[],
     noted: [] as FencedRecord[],
   };
@@ -103,7 +105,7 @@ export const guardIn = (over: Partial<GuardDeps> = {}) => {
     closes: { by: 'read_only', wasOpen: true, because: '', ms: 40 },
   };
   const say = (_: object, message: string): void => void told.said.push(message);
-  const guard = new Guard({
+  const guard: Guard = new Guard({
     clock,
     log: { debug: say, info: say, warn: say, error: say },
     terms: defaultTerms,
@@ -113,13 +115,15 @@ export const guardIn = (over: Partial<GuardDeps> = {}) => {
     probe: { stalled: () => world.stalled, run: async () => undefined },
     watch: { run: async () => undefined, lastPoll: undefined },
     prove: async () => world.proof,
-    fenceServer: async (guarded) => {
+    fenceServer: async (guarded, withinMs) => {
+      told.budgets.push(withinMs);
       told.climbed.push(guarded);
       return world.closes;
     },
     noteClosed: async (closed) => void told.noted.push(closed),
     wake: (because) => void told.woken.push(because),
-    keeps: (keeps) => void told.kept.push(keeps),
+    leaseChanged: () => void told.kept.push(guard.killAt !== undefined),
+    tellKeeper: (lease, isWanted) => void told.mandates.push([lease?.end, isWanted]),
     ...over,
   });
   return { clock, file, world, guard, ...told };

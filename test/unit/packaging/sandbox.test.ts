@@ -15,7 +15,7 @@ const exposureOf = (unit: string): number => {
 };
 
 it.each([
-  ['systemd/hostkeel.service', 2.3],
+  ['systemd/hostkeel.service', 2.5],
   ['systemd/hostkeel-close.service', 5],
   ['systemd/hostkeel.renew.service', 4.2],
   ['test/golden/mysql/mysql-unit.golden.service', 3.5],

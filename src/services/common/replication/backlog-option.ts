@@ -1,20 +1,22 @@
 /** The option `max_backlog`, which both databases have. Pure. */
+import * as z from 'zod';
 import { duration } from '../../../config/values.ts';
 import { docPage } from '../../../model/remedies.ts';
 
-export const maxBacklogOption = duration(5_000)
+export const maxBacklogOption = z
+  .union([z.literal('off'), duration(5_000)])
   .optional()
   .describe(
-    `slow the writers before a possible successor needs this long to apply its backlog; absent: never (${docPage('tuning')})`,
+    `slow the writers before a possible successor needs this long to apply its backlog; off: never; absent: off, but 10s for a saturated primary in a new cluster of MySQL or MariaDB (${docPage('tuning')})`,
   );
 
 interface Options {
-  readonly max_backlog?: number | undefined;
+  readonly max_backlog?: number | 'off' | undefined;
   readonly settings: object;
 }
 
-export const limitSecondsOf = ({ max_backlog }: Options): number | undefined =>
-  max_backlog && max_backlog / 1_000;
+export const limitSecondsOf = ({ max_backlog }: Pick<Options, 'max_backlog'>): number | undefined =>
+  typeof max_backlog === 'number' ? max_backlog / 1_000 : undefined;
 
 /** `delaySettings` matches the server's settings by which the agent delays commits. */
 export const backlogProblems = (
@@ -23,6 +25,7 @@ export const backlogProblems = (
 ): readonly string[] =>
   Object.keys(settings)
     .filter(
-      (name) => max_backlog !== undefined && delaySettings.test(name.toLowerCase().replaceAll('-', '_')),
+      (name) =>
+        typeof max_backlog === 'number' && delaySettings.test(name.toLowerCase().replaceAll('-', '_')),
     )
     .map((name) => `settings.${name}: the option max_backlog sets it: leave one of them out`);

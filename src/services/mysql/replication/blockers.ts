@@ -12,7 +12,7 @@ import { processlist } from '../../../model/processlist.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Text } from '../../../model/secret.ts';
 import { pauseInForce } from '../../../model/state.ts';
-import { stallSeconds } from '../../../model/switchover.ts';
+import { caughtUpSeconds, stallSeconds } from '../../../model/switchover.ts';
 import { quoteName } from '../contents/names.ts';
 import { number, text } from '../dialect/rows.ts';
 import type { Blockers, Blocking, DialectName, ReplicationState } from '../observed.ts';
@@ -119,8 +119,12 @@ const successorBlockers = async (ask: Ask, { dialect, replication }: Server): Pr
   const received = replication?.sql === 'running' ? (replication.retrieved ?? '') : '';
   if (locks.found.length > 0 || !/^[\w:,-]+$/.test(received)) return locks;
   const wait = dialect === 'mysql' ? 'WAIT_FOR_EXECUTED_GTID_SET' : 'MASTER_GTID_WAIT';
-  const [[waited] = []] = await ask([`SELECT ${wait}('${received}', ${stallSeconds}) AS late`]);
-  if (number(waited, 'late') === 0) return nothing;
+  const appliesIn = async (seconds: number): Promise<boolean> => {
+    const [[waited] = []] = await ask([`SELECT ${wait}('${received}', ${seconds}) AS late`]);
+    return number(waited, 'late') === 0;
+  };
+  if (await appliesIn(caughtUpSeconds)) return nothing;
+  if (await appliesIn(stallSeconds - caughtUpSeconds)) return { ...nothing, catchesUp: true };
   const [waiting = [], open = []] = await ask([applierWaits, openTransactions]);
   return waiting.length === 0 || open.length === 0 ? { ...nothing, behind: true } : holdersOfRows(open);
 };

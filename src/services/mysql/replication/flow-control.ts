@@ -1,13 +1,17 @@
 /** A replica's backlog in transactions, and the wait for a group commit by which a primary slows its writers. Pure. */
+
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
+import { clusterHasDefault } from '../../../failover/lossless/origin.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { CommitDelay, FlowControl } from '../../../model/flow-control.ts';
+import { lastKnown } from '../../../model/reading.ts';
 import { limitSecondsOf } from '../../common/replication/backlog-option.ts';
 import { dialects } from '../dialect/index.ts';
 import { number, text } from '../dialect/rows.ts';
 import type { DialectName, Observed } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
 
+const defaultSeconds = 10;
 /** A fence waits for the commits under way, which may be two groups, and gives up on that after 0.9 s. */
 const mostMs = 250;
 /** The size of a group that would end the wait early. None gets that large, and the value marks the delay as an agent's. */
@@ -46,12 +50,15 @@ const delayOf = (dialect: DialectName): CommitDelay => {
 
 export const flowControl = (
   { options }: ProfileInput<MysqlOptions>,
-  _facts: Facts,
+  { roles }: Facts,
   { dialect }: Observed,
 ): FlowControl => {
   const { replicationQuery, readReplication, behind } = dialects[dialect];
+  const isDefault =
+    options.max_backlog === undefined && clusterHasDefault(lastKnown(roles)?.value, 'boundedBacklog');
   return {
-    limitSeconds: limitSecondsOf(options),
+    limitSeconds: isDefault ? defaultSeconds : limitSecondsOf(options),
+    isDefault,
     target: { socket: options.socket },
     progress: {
       queries: [replicationQuery.join(''), `SELECT @@global.${words[dialect].applied} AS applied`],

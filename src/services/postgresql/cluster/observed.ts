@@ -52,6 +52,8 @@ export interface BasicState {
   readonly streams: boolean;
   /** Undefined unless it streams or holds WAL back. */
   readonly lagSeconds: number | undefined;
+  /** It streams, and has not nearly caught up. */
+  readonly catchesUp?: true;
   readonly isReplayPaused: boolean;
   /** It is the primary of a physical standby, and has been since this position. */
   readonly leads?: string;

@@ -265,7 +265,14 @@ const ofServer = (present: Present): Published => {
       ...(declined !== undefined && { declined }),
       ...(server.isReplayPaused && { halted: 'stopped' }),
       // No client can keep the server from stopping.
-      ...(inquiry && { blockers: { id: inquiry.id, found: [], behind: (lagSeconds ?? 0) > stallSeconds } }),
+      ...(inquiry && {
+        blockers: {
+          id: inquiry.id,
+          found: [],
+          behind: (lagSeconds ?? 0) > stallSeconds,
+          ...(server.catchesUp && { catchesUp: true }),
+        },
+      }),
       ...(!present.server.readOnly && { checkpoint: checkpointReport(present) }),
       ...(readOnly && { held: role.paused === true, leased: facts.lease?.kind === 'held' }),
     }),

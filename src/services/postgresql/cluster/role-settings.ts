@@ -5,6 +5,7 @@ import { lastKnown } from '../../../model/reading.ts';
 import type { DoWant } from '../../../model/want.ts';
 import { shareOf } from '../../common/desired-files.ts';
 import { mib } from '../../common/options.ts';
+import { limitSecondsOf } from '../../common/replication/backlog-option.ts';
 import { mutedVoters } from '../../common/replication/in-sync.ts';
 import { hashOf } from '../desired-files.ts';
 import { signalledNote } from '../notes.ts';
@@ -82,7 +83,9 @@ const retention = ({ input, observed }: Pass): Values => {
 /** Empty once the server runs with these values. One that takes no connections yet is reloaded by a signal. */
 export const settingSteps = (pass: Pass, values: Values, because: string): readonly DoWant[] => {
   const { stage, input, observed } = pass;
-  const delay = input.options.max_backlog !== undefined && { include_if_exists: memberPlacesOf(input).delay };
+  const delay = limitSecondsOf(input.options) !== undefined && {
+    include_if_exists: memberPlacesOf(input).delay,
+  };
   const all = { ...retention(pass), ...delay, ...values };
   const fingerprint = hashOf(all);
   const text = Object.entries({ ...all, 'hostkeel.role': fingerprint })

@@ -4,6 +4,7 @@ import type { ServicePorts } from '../../../engine/profile/ports.ts';
 import type { Row } from '../../../host/sql/port.ts';
 import type { CallContext } from '../../../model/call.ts';
 import { postgresqlLedgerSql } from '../../../model/drill-ledger.ts';
+import { caughtUpSeconds } from '../../../model/switchover.ts';
 import { listIf } from '../../common/observe.ts';
 import type { Input } from '../options.ts';
 import { placesOf } from '../places.ts';
@@ -110,7 +111,7 @@ const lagOf = (row: Row): number => {
     return Math.max(1, Math.floor(Math.min(Number(row['age']), Number(row['delay']))));
   const isHeld = /^(Recovery(Conflict|Pause)|BufferPin|relation)/.test(waits);
   return waits !== 'RecoveryWalStream' && behind > (isHeld ? 0 : 2 ** 20)
-    ? Math.max(0, Math.floor(Number(row['age'])))
+    ? Math.max(0, Number(row['age']))
     : 0;
 };
 
@@ -124,7 +125,8 @@ const basicOf = (row: Row): BasicState => {
     readOnly,
     source: readOnly ? sourceIn(String(row['conninfo'])) : undefined,
     streams,
-    lagSeconds: streams || holdsBack ? lagOf(row) : undefined,
+    lagSeconds: streams || holdsBack ? Math.floor(lagOf(row)) : undefined,
+    ...(streams && lagOf(row) > caughtUpSeconds && { catchesUp: true }),
     ...(delaySeconds > 0 && { delaySeconds }),
     ...(holdsBack && { holdsBack }),
     ...(readOnly && row['leads'] ? { leads: String(row['leads']) } : {}),

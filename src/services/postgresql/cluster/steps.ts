@@ -2,7 +2,7 @@
 
 import type { Facts } from '../../../model/facts.ts';
 import type { Fenceable } from '../../../model/lease.ts';
-import { defaultTerms } from '../../../model/lease.ts';
+import { enforcement } from '../../../model/lease.ts';
 import type { NoteWrites } from '../../../model/note.ts';
 import type { Text } from '../../../model/secret.ts';
 import type { SqlTarget, StepKinds } from '../../../model/step.ts';
@@ -88,7 +88,7 @@ export const fenceStep = (
   { stage, input, observed }: Pass,
   start: string,
   because: string,
-  withinMs = defaultTerms.closeMs,
+  withinMs: number = enforcement.fenceMs,
 ): DoWant => ({
   kind: 'do',
   step: {

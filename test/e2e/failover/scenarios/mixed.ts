@@ -52,14 +52,14 @@ const end = async (what: string, load: Load): Promise<void> => {
   expect((await topEpoch(cluster.aws)).holder).toBe(writer.instanceId);
 };
 
-/** Whom a rehearsal sees write in the end, with the epoch; nothing of it is in the record. */
-const foretold = async (host: Host): Promise<readonly string[]> => {
+/** The epoch with which a rehearsal ends; nothing of it is in the record. */
+const foretold = async (host: Host): Promise<readonly (number | undefined)[]> => {
   const before = await cluster.aws.world.parameters('/hostkeel/orders');
   const { code, stdout } = await agent(host, 'drill', '--format', 'json');
   const { outcome, drill }: DrillReport = JSON.parse(stdout);
   expect([code, outcome, drill?.blocks]).toEqual([0, 'one-writer', []]);
   expect(await cluster.aws.world.parameters('/hostkeel/orders')).toEqual(before);
-  return drill?.cases.map(({ writer, epoch }) => `${writer?.instance} ${epoch}`) ?? [];
+  return drill?.cases.map(({ epoch }) => epoch) ?? [];
 };
 
 describe('agents of two versions', () => {
@@ -73,8 +73,9 @@ describe('agents of two versions', () => {
     await lose(load);
     await load.writer.boot();
     await end('one host with a field more', load);
-    const { holder, epoch } = await topEpoch(cluster.aws);
-    expect(all).toContain(`${holder} ${epoch}`);
+    const { epoch } = await topEpoch(cluster.aws);
+    // Under load, the replica that is ahead changes from one moment to the next.
+    expect(all).toEqual([epoch]);
     const { v, added } = await topEntry();
     expect([v, added]).toEqual([1, (await primaryHostOf(cluster.hosts)) === one ? 'next' : undefined]);
   }, 300_000);

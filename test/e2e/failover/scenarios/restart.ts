@@ -32,15 +32,14 @@ describe('a primary whose agent restarts', () => {
     await losses.end('cut off between two agents', loss);
   }, 300_000);
 
-  it('is fenced if the old agent hangs while it waits for the renewer', async () => {
+  it('is fenced if the old agent and its keeper hang while it waits for the renewer', async () => {
     const loss = await losses.begin();
     const { before } = loss;
     const undo = [await delayStart(before, 'hostkeel.renew', 15), await delayStart(before, 'hostkeel', 8)];
-    const pid = await shownOf(before, 'hostkeel', 'MainPID');
     await before.run(restart);
     const state = () => shownOf(before, 'hostkeel.renew', 'SubState');
     await until('the renewer starts', async () => (await state()) === 'start-pre', state);
-    await before.run(['kill', '-STOP', pid]);
+    await before.run(['systemctl', 'kill', '--signal=STOP', 'hostkeel']);
     const readOnly = () => sql(before, 'SELECT @@read_only').catch(() => 'killed');
     await until(`${before.name} is closed`, async () => (await readOnly()) !== '0', readOnly);
     expect(await before.journal('hostkeel.service')).toMatch(/Watchdog timeout/);
@@ -48,13 +47,13 @@ describe('a primary whose agent restarts', () => {
     await losses.end('an agent that hangs in its restart', loss);
   }, 300_000);
 
-  it('is fenced if the old agent hangs just before the restart, which turns the watchdog off', async () => {
+  it('is fenced if the old agent and its keeper hang just before the restart, which turns the watchdog off', async () => {
     const loss = await losses.begin();
     const { before } = loss;
     const pid = await shownOf(before, 'hostkeel', 'MainPID');
     // A stopped process would wake up, because systemd sends SIGCONT after SIGTERM.
     const freeze = `cd "$(findmnt -fnt cgroup2 -o TARGET)$(sed -n 's/^0:://p' /proc/${pid}/cgroup)"
-      mkdir hung; echo 1 >hung/cgroup.freeze; echo ${pid} >hung/cgroup.procs`;
+      mkdir hung; echo 1 >hung/cgroup.freeze; for one in $(cat cgroup.procs); do echo $one >hung/cgroup.procs; done`;
     await before.run(['sh', '-ec', `${freeze}; ${restart.join(' ')}`]);
     const readOnly = () => sql(before, 'SELECT @@read_only').catch(() => 'killed');
     await until(`${before.name} is closed`, async () => (await readOnly()) !== '0', readOnly);

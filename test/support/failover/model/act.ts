@@ -8,7 +8,7 @@ import { withBallot } from './election.ts';
 import { startClosing } from './guard.ts';
 import { type Host, monoOf, setOpen } from './host.ts';
 import { closedFor, statusOf } from './look.ts';
-import { written } from './versions.ts';
+import { keptTerms, written } from './versions.ts';
 import type { World } from './world.ts';
 
 type Of<K extends RoleDecision['kind']> = Extract<RoleDecision, { kind: K }>;
@@ -41,7 +41,10 @@ const follow = (world: World, host: Host, { writer }: Of<'follow'>): void => {
 
 /** Whether the entry stands there now, and was not there before. */
 export const create = (world: World, host: Host, { key, value }: Of<'create'>['entry']): boolean => {
-  const text = host.isNext ? written(value, world.rules.next) : value;
+  const own = key.startsWith('writer/')
+    ? JSON.stringify({ ...JSON.parse(value), terms: keptTerms(world, host) })
+    : value;
+  const text = host.isNext ? written(own, world.rules.next) : own;
   return world.store.create(host.index, key, text, world.now);
 };
 
@@ -90,7 +93,7 @@ export const act = (world: World, host: Host, input: RoleInput): void => {
     return;
   }
   host.agent.published = withBallot(statusOf(host, input), input);
-  carryOut(world, host, world.rules.decide(input), input.peersAsked ?? input.at.mono);
+  carryOut(world, host, world.rules.decide(input), input.at.mono);
   // A stage of its own, which waits for no fence.
   const acknowledgement = decideAcknowledgement(input);
   if (acknowledgement !== undefined) carryOut(world, host, acknowledgement, input.at.mono);

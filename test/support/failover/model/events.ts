@@ -34,7 +34,7 @@ export interface Event {
 }
 
 export interface History {
-  readonly count: 3 | 5;
+  readonly count: 3 | 5 | 7;
   /** Hosts that are no voters at first. Default none. */
   readonly spares?: number;
   readonly seed: number;

@@ -5,25 +5,27 @@
 
 import { highestClaim } from '../../../../src/cluster/record/epochs.ts';
 import { newestVoters } from '../../../../src/cluster/voters/listed.ts';
+import { renewalFromVoters } from '../../../../src/failover/lease/decide.ts';
 import { leaseEnd } from '../../../../src/failover/lease/terms.ts';
 import { takeoverGraceMs } from '../../../../src/failover/role/types.ts';
 import { provedByVoters } from '../../../../src/failover/role/voters.ts';
 import { defaultTerms } from '../../../../src/model/lease.ts';
 import { lastKnown } from '../../../../src/model/reading.ts';
 import { type Host, isServing, monoOf, setOpen, trueOf } from './host.ts';
-import { askForLease, lookOf } from './look.ts';
-import type { World } from './world.ts';
+import { askForLease, lookOf, peersOf } from './look.ts';
+import { keptTerms } from './versions.ts';
+import { stepMs, type World } from './world.ts';
 
 /** From the first fencing step to the last acknowledged write at most F. */
 export const startClosing = (world: World, host: Host, from: number): void => {
-  if (host.server.open) host.closesAt ??= from + world.chance.number(defaultTerms.closeMs);
+  if (host.server.open) host.closesAt ??= from + world.chance.number(keptTerms(world, host).closeMs);
 };
 
 type Proof = 'higher' | 'none' | number;
 
 const prove = (world: World, host: Host, epoch: number): Proof => {
   askForLease(world, host, epoch);
-  const input = lookOf(world, host);
+  const input = lookOf(world, host, 'asking');
   const entry = lastKnown(input.roles)?.value;
   const list = entry === undefined ? undefined : newestVoters(entry);
   const told = input.peers.map((p) => p.status?.acknowledged ?? 0);
@@ -50,6 +52,24 @@ const renew = (world: World, host: Host): void => {
   else if (typeof proof === 'number') host.lease = { epoch, end: leaseEnd(proof, defaultTerms) };
 };
 
+/** The keeper of a hung agent asks the others, and keeps the watchdog off. It may stall too. */
+const standIn = (world: World, host: Host): void => {
+  const { agent, lease } = host;
+  const list = newestVoters(world.store.record);
+  if (lease === undefined || list === undefined || world.delays.happens(0.2)) return;
+  askForLease(world, host, lease.epoch);
+  const question = { epoch: lease.epoch, self: host.id, cluster: 'orders', incarnation: 'inc-1', list };
+  if (
+    renewalFromVoters({ ...question, acknowledged: undefined, answers: peersOf(world, host) }).kind !==
+    'proved'
+  )
+    return;
+  lease.end = leaseEnd(monoOf(host, world.now), defaultTerms);
+  if (world.delays.happens(0.05)) return;
+  agent.noticedAt += stepMs;
+  agent.startsAt += stepMs;
+};
+
 const close = (world: World, host: Host): void => {
   setOpen(host, false, world.now);
   world.closed(host);
@@ -73,6 +93,8 @@ export const guard = (world: World, host: Host): void => {
     return;
   }
   if (agent.alive) renew(world, host);
+  else if (world.rules.hasKeepers && !world.rules.isFormer?.(host) && world.now < agent.noticedAt)
+    standIn(world, host);
   const { lease } = host;
   if (!leaseCloses) return;
   if (lease === undefined) {
@@ -82,8 +104,10 @@ export const guard = (world: World, host: Host): void => {
       startClosing(world, host, trueOf(host, graceEnds));
     return;
   }
-  // A dead agent is noticed; the fencing unit then waits for the lease's end.
-  const noticed = agent.alive ? 0 : agent.noticedAt;
+  // A dead agent is noticed; the fencing unit then waits for the lease's end. The watchdog expires W after that at the latest.
+  const noticed = agent.alive
+    ? 0
+    : Math.min(agent.noticedAt, trueOf(host, lease.end) + keptTerms(world, host).noticeMs);
   if (monoOf(host, world.now) >= lease.end && world.now >= noticed)
     startClosing(world, host, Math.max(trueOf(host, lease.end), noticed));
 };

@@ -4,12 +4,14 @@ import type { Claimed } from '../../../../src/failover/lease/claimed.ts';
 import { RenewalsGranted } from '../../../../src/failover/lease/renewals-granted.ts';
 import type { ActivationNote, RoleInput } from '../../../../src/failover/role/types.ts';
 import type { SwitchoverOrder } from '../../../../src/model/election.ts';
+import type { Facts } from '../../../../src/model/facts.ts';
 import type { MemberList } from '../../../../src/model/membership.ts';
 import type { PeerStatus } from '../../../../src/model/peer.ts';
 import type { PromotionOrder } from '../../../../src/model/promotion.ts';
 import type { Known } from '../../../../src/model/reading.ts';
 import type { RoleRecord } from '../../../../src/model/roles.ts';
 import { peerStatus, serverOf } from '../../builders/mysql.ts';
+import type { Heard } from './news.ts';
 
 export interface Lease {
   readonly epoch: number;
@@ -55,6 +57,9 @@ export interface Agent {
   order: { readonly order: SwitchoverOrder; readonly at: number } | undefined;
   /** Its process remembers whom it proved a lease for. */
   proofs: RenewalsGranted;
+  heard?: Heard | undefined;
+  /** What its cycle has planned, and when it gets to that; true ms. */
+  restart?: { readonly planned: Facts; readonly at: number } | undefined;
   /** What its listener answers. */
   published: PeerStatus;
 }
@@ -197,5 +202,7 @@ export const killAgent = (host: Host, noticedAt: number, startsAt: number): void
     ordered: undefined,
     election: undefined,
     order: undefined,
+    heard: undefined,
+    restart: undefined,
   });
 };

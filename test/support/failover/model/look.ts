@@ -14,6 +14,7 @@ import type { Instant } from '../../../../src/model/time.ts';
 import { addressOf, serverOf } from '../../builders/mysql.ts';
 import { words } from '../../builders/role.ts';
 import { type Host, monoOf } from './host.ts';
+import { lastAnswers, lastRecord } from './news.ts';
 import { heard } from './versions.ts';
 import type { World } from './world.ts';
 
@@ -58,7 +59,10 @@ export const peersOf = (world: World, host: Host): readonly PeerAnswer[] =>
   world.hosts.flatMap((other): readonly PeerAnswer[] => {
     if (other === host) return [];
     const named = { instance: other.id, address: addressOf(other.id) };
-    if (!answersTo(world, host, other)) return [{ ...named, because: 'silent' }];
+    if (!answersTo(world, host, other)) {
+      const isUp = other.powered && world.linked(host, other) && !other.deaf;
+      return [{ ...named, because: 'silent', ...(!isUp && { unreachable: true }) }];
+    }
     const lastProofMs = monoOf(other, world.now) - lastProofOf(other);
     const published = { ...other.agent.published, ageMs: ageOf(world, other), lastProofMs };
     const told = other.isNext && !host.isNext ? heard(published, world.rules.next) : { status: published };
@@ -122,16 +126,21 @@ const votersOf = ({ id }: Host, entry: VotersEntry | undefined): RoleInput['vote
   return entry === undefined ? wait : { ...wait, joins: entry };
 };
 
-/** A server that does not answer is thought about as little as one that is down. */
-export const lookOf = (world: World, host: Host): RoleInput => {
+/** A server that does not answer is thought about as little as one that is down. `asking`: by requests of its own, as for a renewal. */
+export const lookOf = (world: World, host: Host, how?: 'asking'): RoleInput => {
   const { agent, disk } = host;
   const now = instant(world, host);
-  const roles = rolesOf(world, host);
+  const listens = how === undefined && world.rules.isFormer?.(host) !== true;
+  const read = rolesOf(world, host);
+  const wasHolder = agent.record && highestClaim(agent.record.value)?.holder.instance === host.id;
+  const told = listens ? lastAnswers(world, host, peersOf(world, host)) : undefined;
+  const roles = listens ? lastRecord(world, host, read, wasHolder === true) : read;
   const record = lastKnown(roles)?.value;
   const top = record === undefined ? undefined : highestClaim(record);
+  const isHolder = top?.holder.instance === host.id;
   // An activation counts on the renewal of its pass.
-  if (top?.holder.instance === host.id) askForLease(world, host, top.epoch);
-  const peers = peersOf(world, host);
+  if (isHolder) askForLease(world, host, top.epoch);
+  const { peers, peersAsked } = told ?? { peers: peersOf(world, host), peersAsked: now.mono };
   const own = {
     instance: host.id,
     acknowledged: world.rules.countsOwn(host),
@@ -160,7 +169,8 @@ export const lookOf = (world: World, host: Host): RoleInput => {
     members,
     digest: digestOf(members.value),
     peers,
-    peersAsked: now.mono,
+    peersAsked,
+    ...(listens && { confirmation: { asked: now.mono, peers: isHolder ? peersOf(world, host) : [] } }),
     ...(disk.acknowledged === undefined ? {} : { acknowledged: disk.acknowledged }),
     ...(disk.note === undefined ? {} : { opening: disk.note }),
     ...(world.rules.elects === 'first'

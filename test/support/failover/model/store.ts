@@ -15,6 +15,7 @@ export class Store {
   #staleMs: number;
   readonly #entries: Entry[] = [];
   readonly #decoded = new Map<string, RoleRecord>();
+  readonly #counts = new WeakMap<RoleRecord, number>();
   readonly #late = new Map<number, number>();
   away = false;
   /** Hosts that do not reach it. */
@@ -57,6 +58,11 @@ export class Store {
     return this.#upTo(count, isNext);
   }
 
+  /** Those of a reading. */
+  entriesOf(record: RoleRecord): readonly Entry[] {
+    return this.#entries.slice(0, this.#counts.get(record) ?? 0);
+  }
+
   /** Some hosts ask a replica of it that is always behind. */
   #behind(host: number): number {
     const share = this.#late.get(host) ?? this.#chance.number(3);
@@ -71,6 +77,7 @@ export class Store {
     if (found !== undefined) return found;
     const record = readRecord(this.#entries.slice(0, count), isNext);
     this.#decoded.set(key, record);
+    this.#counts.set(record, count);
     return record;
   }
 }

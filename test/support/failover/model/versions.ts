@@ -1,8 +1,12 @@
 /** Agents of two versions in one cluster: what each of them can read of the other. */
+
 import { decodeRecord, type RecordEntry } from '../../../../src/cluster/record/entries.ts';
+import { holderTerms } from '../../../../src/failover/lease/terms.ts';
 import type { PeerAnswer, PeerStatus } from '../../../../src/model/peer.ts';
-import type { RoleRecord } from '../../../../src/model/roles.ts';
+import type { HolderTerms, RoleRecord } from '../../../../src/model/roles.ts';
 import { decodeStatus } from '../../../../src/providers/peers/status.ts';
+import type { Host } from './host.ts';
+import type { World } from './world.ts';
 
 /** What the next version changes: a field more, or the format version of what it tells or writes. */
 export interface Change {
@@ -38,3 +42,7 @@ export const heard = (status: PeerStatus, change: Change): Pick<PeerAnswer, 'sta
   const read = decodeStatus(JSON.stringify(body));
   return 'v' in read ? { status: read } : read;
 };
+
+/** The terms by which this host ends its lease. */
+export const keptTerms = ({ rules }: World, host: Host): HolderTerms =>
+  rules.isFormer?.(host) ? { ...holderTerms(), noticeMs: 1_500, closeMs: 2_000 } : holderTerms();

@@ -3,7 +3,6 @@
  * leases, the acknowledgements and the fencing of a server whose agent is dead follow the fencing and lease rules in docs/internals/protocol.md.
  */
 
-import { holderTerms } from '../../../../src/failover/lease/terms.ts';
 import { decideRole } from '../../../../src/failover/role/decide.ts';
 import type { RoleDecision, RoleInput } from '../../../../src/failover/role/types.ts';
 import type { Elects } from '../../../../src/model/election.ts';
@@ -13,13 +12,14 @@ import { addressOf, openedEntry, serverOf, votersEntry, writerEntry } from '../.
 import { act } from './act.ts';
 import { Arbiter } from './arbiter.ts';
 import { type Chance, chanceOf } from './chance.ts';
+import { cycle } from './cycle.ts';
 import { withElection } from './election.ts';
 import { guard } from './guard.ts';
 import { type Host, isServing, makeHost, monoOf, startAgent, startServer } from './host.ts';
 import { lookOf } from './look.ts';
 import { Store } from './store.ts';
 import { bootsOpen, type Held, heldRules, restore } from './surroundings.ts';
-import { type Change, sameVersion } from './versions.ts';
+import { type Change, keptTerms, sameVersion } from './versions.ts';
 import { changeVoters, type VotersRules, votersRules } from './voters.ts';
 
 export const stepMs = 200;
@@ -51,6 +51,12 @@ export interface Rules {
   readonly heedsNewer: boolean;
   /** What becomes of the list of voters, and whether the one before counts (the record rule). */
   readonly voters: VotersRules;
+  /** The hosts that run 0.4.0: each pass asks the peers and the store, and a fence may take longer. */
+  readonly isFormer?: (host: Host) => boolean;
+  /** A keeper renews the lease of an agent that hangs. */
+  readonly hasKeepers?: true;
+  /** Whether cycles restart replicas beside the roles' loop. */
+  readonly restarts?: 'with consent' | 'as planned';
   /** What holds whatever surrounds the agents. */
   readonly held: Held;
 }
@@ -71,6 +77,8 @@ export const houseRules: Rules = {
 
 export class World {
   readonly chance: Chance;
+  /** For what goes on beside the passes. */
+  readonly delays: Chance;
   readonly rules: Rules;
   readonly hosts: readonly Host[];
   readonly store: Store;
@@ -84,6 +92,8 @@ export class World {
   readonly openings: { readonly epoch: number; readonly id: string }[] = [];
   /** How many voters there should be. */
   readonly count: number;
+  /** By cycles. */
+  restarts = 0;
   #rows = 0;
 
   /** `spares`: hosts of the group that are no voters at first. `claim`: more fields of writer/1. */
@@ -91,6 +101,7 @@ export class World {
     this.rules = rules;
     this.count = count;
     this.chance = chanceOf(seed);
+    this.delays = chanceOf(~seed);
     this.store = new Store(this.chance, rules.roleStore === 'ssm' ? staleMs : 0);
     this.hosts = Array.from({ length: count + spares }, (_, index) => makeHost(index, this.#nature()));
     this.arbiter = new Arbiter(this, Math.floor(this.chance.number(count)));
@@ -99,7 +110,13 @@ export class World {
     this.store.put('voters/1', JSON.stringify(votersEntry(ids)), before);
     this.store.put(
       'writer/1',
-      JSON.stringify(writerEntry(1, 'i-1', { baseGtid: 'row', terms: holderTerms(), ...claim })),
+      JSON.stringify(
+        writerEntry(1, 'i-1', {
+          baseGtid: 'row',
+          terms: keptTerms(this, this.hosts[0] as Host),
+          ...claim,
+        }),
+      ),
       before,
     );
     this.store.put('opened/1', JSON.stringify(openedEntry(1)), before);
@@ -108,7 +125,7 @@ export class World {
       first.server.open = true;
       first.server.master = undefined;
       first.disk.note = { epoch: 1, start: 's1', phase: 'open' };
-      first.lease = { epoch: 1, end: monoOf(first, 4_000) };
+      first.lease = { epoch: 1, end: monoOf(first, defaultTerms.leaseMs) };
     }
   }
 
@@ -205,6 +222,7 @@ export class World {
       if (!host.agent.alive && !host.unguarded && this.now >= host.agent.startsAt) startAgent(host, this.now);
       guard(this, host);
       if (host.agent.alive) this.turn(host);
+      if (host.agent.alive) cycle(this, host);
     }
     this.observe();
   }

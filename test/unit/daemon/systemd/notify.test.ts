@@ -1,7 +1,7 @@
 /** systemd hears READY once, after a converged cycle or a reload. */
 import { describe, expect, it } from 'vitest';
 import { reloadPatienceMs, Supervision } from '../../../../src/daemon/systemd/notify.ts';
-import { defaultTerms } from '../../../../src/model/lease.ts';
+import { enforcement } from '../../../../src/model/lease.ts';
 
 const setUp = (watchdogMs: number) => {
   const sent: (readonly string[])[] = [];
@@ -10,6 +10,8 @@ const setUp = (watchdogMs: number) => {
   const supervision = new Supervision((lines) => sent.push(lines), clock, watchdogMs);
   return { sent, supervision, advance: (ms: number) => (mono += ms) };
 };
+
+const fed = (ms: number) => ['WATCHDOG=1', `WATCHDOG_USEC=${ms * 1_000}`];
 
 describe('supervision', () => {
   it('says for whom it waits and asks for more time until the first converged cycle', () => {
@@ -30,7 +32,7 @@ describe('supervision', () => {
   it('feeds the watchdog after STOPPING, which turns it off', () => {
     const { sent, supervision } = setUp(30_000);
     supervision.stopping();
-    expect(sent).toEqual([['STOPPING=1', 'STATUS=stopping', 'WATCHDOG=1']]);
+    expect(sent).toEqual([['STOPPING=1', 'STATUS=stopping', ...fed(30_000)]]);
   });
 
   it('ends the start for a reload that has waited long enough, counted from the first one', () => {
@@ -73,26 +75,37 @@ describe('supervision', () => {
     watched.supervision.cycle('waiting', false);
     expect(watched.supervision.tickMs).toBe(200);
     watched.supervision.cycle('converged', true);
-    expect(watched.supervision.tickMs).toBe(defaultTerms.noticeMs / 4);
+    expect(watched.supervision.tickMs).toBe(enforcement.watchdogMs / 4);
     watched.supervision.cycle('waiting', false);
-    expect(watched.supervision.tickMs).toBe(defaultTerms.noticeMs / 4);
+    expect(watched.supervision.tickMs).toBe(enforcement.watchdogMs / 4);
     const unwatched = setUp(0);
     unwatched.supervision.cycle('converged', true);
-    expect(unwatched.supervision.tickMs).toBe(defaultTerms.noticeMs / 4);
+    expect(unwatched.supervision.tickMs).toBe(enforcement.watchdogMs / 4);
   });
 
   it('feeds the watchdog after an extension, which moves the end of both', () => {
     const { sent, supervision } = setUp(2_000);
     supervision.tick(1000);
-    expect(sent).toEqual([['EXTEND_TIMEOUT_USEC=30000000'], ['WATCHDOG=1']]);
+    expect(sent).toEqual([['EXTEND_TIMEOUT_USEC=30000000'], fed(2_000)]);
   });
 
-  it('shortens the watchdog timeout on request, and sends nothing twice', () => {
-    const { sent, supervision } = setUp(30_000);
-    for (const ms of [2_000, 2_000, undefined, undefined, 60_000]) supervision.watch(ms);
-    expect(sent).toEqual([['WATCHDOG_USEC=2000000'], ['WATCHDOG_USEC=30000000']]);
+  it('shortens the watchdog with a lease, and never lets it reach beyond the time of the kill', () => {
+    const { sent, supervision, advance } = setUp(30_000);
+    supervision.cycle('converged', true);
+    let killAt: number | undefined = 3_700;
+    supervision.watch(() => killAt);
+    supervision.leaseChanged();
+    supervision.leaseChanged();
+    for (const ms of [3_000, 800]) {
+      advance(ms);
+      supervision.tick(60_000);
+    }
+    killAt = undefined;
+    supervision.leaseChanged();
+    expect(sent.slice(1)).toEqual([fed(1_500), fed(700), fed(0.001), fed(30_000)]);
     const unwatched = setUp(0);
-    unwatched.supervision.watch(2_000);
+    unwatched.supervision.watch(() => 3_700);
+    unwatched.supervision.leaseChanged();
     expect(unwatched.sent).toEqual([]);
   });
 
@@ -103,9 +116,9 @@ describe('supervision', () => {
     supervision.tick(1000);
     advance(200);
     supervision.tick(1000);
-    expect(sent.slice(1)).toEqual([['WATCHDOG=1']]);
+    expect(sent.slice(1)).toEqual([fed(2_000)]);
     supervision.turned();
     supervision.tick(1000);
-    expect(sent.slice(1)).toEqual([['WATCHDOG=1'], ['WATCHDOG=1']]);
+    expect(sent.slice(1)).toEqual([fed(2_000), fed(2_000)]);
   });
 });

@@ -1,10 +1,10 @@
 /** Who may claim the next epoch, and what keeps one from it (the claim rule in docs/internals/protocol.md). */
+import { staleAfterMs } from '../../../../src/model/report.ts';
 import { describe, expect, it } from 'vitest';
 import { holderTerms } from '../../../../src/failover/lease/terms.ts';
 import { decideRole } from '../../../../src/failover/role/decide.ts';
 import type { LocalServer } from '../../../../src/failover/role/types.ts';
 import type { ArbiterView, SeenRecovery, SeenServer } from '../../../../src/model/arbiter.ts';
-import { defaultTerms } from '../../../../src/model/lease.ts';
 import type { PeerAnswer } from '../../../../src/model/peer.ts';
 import { known, unknown } from '../../../../src/model/reading.ts';
 import type { RoleRecord } from '../../../../src/model/roles.ts';
@@ -206,8 +206,7 @@ describe('the claimant', () => {
   it('ignores a hung agent’s status once a dead agent’s server would be fenced', () => {
     const word = (ageMs: number) =>
       decide({ peers: [by.peer('i-1', { ageMs }, { readOnly: false }), by.peer('i-3')] }).kind;
-    const { leaseMs, noticeMs, closeMs, marginMs } = defaultTerms;
-    const bound = leaseMs + noticeMs + closeMs + marginMs;
+    const bound = staleAfterMs;
     expect([bound, word(0), word(bound), word(bound + 1)]).toEqual([7_000, 'wait', 'wait', 'create']);
   });
 

@@ -60,7 +60,7 @@ describe('a replica votes against the primary', () => {
     ['at once when it has resigned', telling({ resigned: 1 }), 1],
     ['a second later if that server is starting again', telling({ down: true, starts: true }), 2],
     ['at once when its instance has other data', telling({ server: 'other', readOnly: true }), 1],
-    ['four seconds after its last sign of life', by.silent('i-1'), 4],
+    ['a lease after its last sign of life', by.silent('i-1'), 3],
     ['when its server has not answered for seven seconds', telling({}), 8],
     ['when it has stayed read-only for 15 s', telling({ readOnly: true }), 16],
     ['sooner if it votes against itself', telling({ readOnly: true }, 1), 4],
@@ -70,10 +70,14 @@ describe('a replica votes against the primary', () => {
     expect(votesAt(by.silent('i-1'), () => streaming)).toBe(7);
   });
 
+  it('whose host does not answer, before the receiver has noticed that', () => {
+    expect(votesAt({ ...by.silent('i-1'), unreachable: true }, () => streaming)).toBe(3);
+  });
+
   it('of an async epoch that it has never seen writable only after a minute: that host may still be booting', () => {
     const roles = known(recordOf({ writers: [by.writerEntry(1, 'i-1')] }), by.now);
     expect(votesAt(by.silent('i-1'), () => ({ roles }), by.silent('i-1'))).toBe(60);
-    expect(votesAt(by.silent('i-1'), () => ({ roles }))).toBe(4);
+    expect(votesAt(by.silent('i-1'), () => ({ roles }))).toBe(3);
   });
 
   it('after a power cut of all hosts only once Orchestrator has had its time to start', () => {
@@ -119,7 +123,7 @@ describe('an operator’s ban on failover holds the vote back', () => {
   it('until the pause of the cluster ends, and the wait begins only then', () => {
     const until = new Date(by.now.wall + 30_000).toISOString();
     const pauses = [{ number: 1, by: 'ann', reason: 'disks', instance: 'i-3', at: until, until }];
-    expect(votesAt(by.silent('i-1'), () => ({ roles: known(recordOf({ pauses }), by.now) }))).toBe(33);
+    expect(votesAt(by.silent('i-1'), () => ({ roles: known(recordOf({ pauses }), by.now) }))).toBe(32);
   });
 
   it('but not beyond a pause that Orchestrator has not lived to end, nor beyond its removal', () => {
@@ -130,8 +134,8 @@ describe('an operator’s ban on failover holds the vote back', () => {
       roles: known(recordOf({ pauses }), by.now),
       ...(second < 2 ? disabled : { arbiter: unknown<ArbiterView>('no leader') }),
     });
-    expect(votesAt(by.silent('i-1'), paused)).toBe(8);
-    expect(votesAt(by.silent('i-1'), (second) => (second < 2 ? disabled : {}))).toBe(5);
+    expect(votesAt(by.silent('i-1'), paused)).toBe(7);
+    expect(votesAt(by.silent('i-1'), (second) => (second < 2 ? disabled : {}))).toBe(4);
   });
 
   it.each<[string, Partial<ArbiterView>]>([
@@ -145,7 +149,7 @@ describe('an operator’s ban on failover holds the vote back', () => {
       arbiter: second < 2 ? view(order) : unknown<ArbiterView>('no leader'),
     });
     expect(votesAt(by.silent('i-1'), more)).toBeUndefined();
-    expect(votesAt(by.silent('i-1'), () => ({ arbiter: view({}) }))).toBe(4);
+    expect(votesAt(by.silent('i-1'), () => ({ arbiter: view({}) }))).toBe(3);
   });
 
   it('a downtime only until its end, though no Orchestrator answers any more', () => {
@@ -154,14 +158,14 @@ describe('an operator’s ban on failover holds the vote back', () => {
     const more = (second: number) => ({
       arbiter: second < 2 ? inDowntime : unknown<ArbiterView>('no leader'),
     });
-    expect(votesAt(by.silent('i-1'), more)).toBe(8);
+    expect(votesAt(by.silent('i-1'), more)).toBe(7);
   });
 
   it.each<[string, number, object, number | undefined]>([
-    ['a downtime, until another agent has read its end', 1_500, {}, 5],
+    ['a downtime, until another agent has read its end', 1_500, {}, 4],
     ['a downtime, if the other agent has not read Orchestrator since', -1_000, {}, undefined],
     ['what only another agent has read', 1_500, { disabled: true }, undefined],
-    ['no downtime of another primary', 1_500, { spared: { address: '10.9.9.9', because: 'downtime' } }, 5],
+    ['no downtime of another primary', 1_500, { spared: { address: '10.9.9.9', because: 'downtime' } }, 4],
   ])('%s', (_, afterMs, order, second) => {
     const inDowntime = view({
       servers: [seen('i-1', undefined, { spared: { because: 'the primary is in downtime' } })],

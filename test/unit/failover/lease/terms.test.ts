@@ -69,11 +69,11 @@ describe('the fence wait', () => {
     );
   });
 
-  it('is 7 s with the default terms, and 12 or 10 s where an older release held the lease', () => {
-    expect(fenceEnd(0, defaultTerms)).toBe(7_005);
+  it('is 5 s with the default terms, and 12 or 10 s where an older release held the lease', () => {
+    expect(fenceEnd(0, defaultTerms)).toBe(5_003);
     expect(fenceEnd(0, termsOf({}, 'ssm'))).toBe(12_007);
     expect(fenceEnd(0, termsOf({}, 'dynamodb'))).toBe(10_007);
-    expect(lastAcknowledgement(100, { ...defaultTerms, drift: 0 })).toBe(6_600);
+    expect(lastAcknowledgement(100, { ...defaultTerms, drift: 0 })).toBe(4_600);
   });
 });
 
@@ -107,8 +107,8 @@ describe('the lease', () => {
 describe('the terms', () => {
   it.each([
     [{ leaseMs: 2_899 }, 'leaseMs is 2899: below 2900'],
-    [{ noticeMs: 499 }, 'noticeMs is 499: below pauseMs 500'],
-    [{ marginMs: 2 }, 'marginMs is 2: below 3'],
+
+    [{ marginMs: 1 }, 'marginMs is 1: below 2'],
     [{ drift: 0.02 }, 'drift is 0.02'],
     [{ closeMs: Number.NaN }, 'closeMs is NaN'],
     [{ staleMs: -1 }, 'staleMs is -1'],

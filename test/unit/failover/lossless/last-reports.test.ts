@@ -19,7 +19,7 @@ describe('an agent without a primary since its last renewal at 0 ms', () => {
 
   it("keeps a witness's final report from after the fence wait, and no earlier one", () => {
     expect(kept(told('i-3', 'a', witness('a')), 7_500)).toEqual({ 'i-3': last });
-    expect(kept(told('i-3', 'a', witness('a')), 6_500)).toEqual({});
+    expect(kept(told('i-3', 'a', witness('a')), 4_500)).toEqual({});
   });
 
   it('keeps it while that witness is silent, and not once it receives again', () => {
@@ -36,7 +36,7 @@ describe('the last report of a lost witness', () => {
 
   it.each([
     ['counts after the last lease', 'ssm', own, last, 0, 'replicas'],
-    ['does not count if a voter renewed the lease later', 'ssm', own, last, 2_000, undefined],
+    ['does not count if a voter renewed the lease later', 'ssm', own, last, 4_000, undefined],
     ['does not count by its time where the store renews leases', 'dynamodb', own, last, 0, undefined],
     ['counts if its agent had acknowledged a successor', 'dynamodb', ofOther, bound, 2_000, 'replicas'],
     ['does not count if SSM may hide the activation of that successor', 'ssm', ofOther, bound, 0, undefined],

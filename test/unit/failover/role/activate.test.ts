@@ -143,8 +143,10 @@ describe('the fence wait', () => {
     };
     expect([due('ssm'), due('dynamodb')]).toEqual([12_007, 10_007]);
     const terms = holderTerms();
-    expect([due('ssm', { terms }), due('dynamodb', { terms })]).toEqual([7_005, 7_005]);
-    expect(due('ssm', { terms: { ...terms, leaseMs: 4_000 } })).toBe(8_006);
+    expect([due('ssm', { terms }), due('dynamodb', { terms })]).toEqual([5_003, 5_003]);
+    expect(due('ssm', { terms: { ...terms, leaseMs: 4_000 } })).toBe(6_004);
+    // Those of 0.4.0.
+    expect(due('ssm', { terms: { ...terms, noticeMs: 1_500, closeMs: 2_000 } })).toBe(7_005);
   });
 
   it('counts from a voter’s last renewal, if only voters renew and they know the epoch', () => {
@@ -161,10 +163,10 @@ describe('the fence wait', () => {
     };
     const terms = holderTerms();
     const { named: _, ...unnamed } = terms;
-    expect(due('ssm', terms, -5_000)).toBe(2_005);
+    expect(due('ssm', terms, -3_000)).toBe(2_003);
     expect(due('ssm', terms, -8_000)).toBe('create');
-    expect(due('ssm', terms, 3_000)).toBe(7_005);
-    expect([due('dynamodb', terms, -8_000), due('ssm', unnamed, -8_000)]).toEqual([7_005, 7_005]);
+    expect(due('ssm', terms, 3_000)).toBe(5_003);
+    expect([due('dynamodb', terms, -8_000), due('ssm', unnamed, -8_000)]).toEqual([5_003, 5_003]);
     expect(due('ssm', undefined, -8_000)).toBe(12_007);
   });
 

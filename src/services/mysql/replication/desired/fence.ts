@@ -2,7 +2,7 @@
 
 import { adminUser } from '../../../../model/admin-port.ts';
 import type { Fenceable } from '../../../../model/lease.ts';
-import { defaultTerms } from '../../../../model/lease.ts';
+import { enforcement } from '../../../../model/lease.ts';
 import type { ClientSessions } from '../../../../model/switchover.ts';
 import type { Want } from '../../../../model/want.ts';
 import { ownUsers } from '../../accounts/wanted.ts';
@@ -37,7 +37,7 @@ export const sessionsOf = ({ input, present }: RoleContext): ClientSessions => (
 
 /** Makes a writable server read-only and disconnects its clients, as the guard does. If that fails, kills the server. */
 export const fenceWant = (context: RoleContext, because: string): Want =>
-  closeWant(context, 'close', { closing: context.dialect.closing, withinMs: defaultTerms.closeMs, because });
+  closeWant(context, 'close', { closing: context.dialect.closing, withinMs: enforcement.fenceMs, because });
 
 /**
  * For a former primary that is read-only: disconnects its clients, and stops it from waiting for replicas. If a client's

@@ -32,6 +32,8 @@ export interface Setting {
   readonly elects: Elects | 'never';
   /** How many hosts, from the last one down, have `failover_first: agents`. */
   readonly goingFirst?: number;
+  /** How many hosts run 0.4.0. The seed says which. */
+  readonly former?: number;
 }
 
 /** As each driver's `mostAcks`. */
@@ -81,11 +83,18 @@ export class CommitWorld extends World {
     const { count, seed, spares, dialect, durability, roleStore } = setting;
     const elects = setting.elects === 'never' ? undefined : setting.elects;
     const goesFirst = ({ index }: Host): boolean => index >= count + spares - (setting.goingFirst ?? 0);
-    super(count, seed, { ...houseRules, decide: rules.decide, roleStore, elects, goesFirst }, spares, {
-      ...claim,
-      origin: { defaults: currentGeneration.database, adopted: false },
-      ...(durability === 'lossless' ? { lossless: { acks: acksOf(setting) } } : {}),
-    });
+    const isFormer = ({ index }: Host): boolean => (index + Math.abs(seed)) % count < (setting.former ?? 0);
+    super(
+      count,
+      seed,
+      { ...houseRules, decide: rules.decide, roleStore, elects, goesFirst, isFormer },
+      spares,
+      {
+        ...claim,
+        origin: { defaults: currentGeneration.database, adopted: false },
+        ...(durability === 'lossless' ? { lossless: { acks: acksOf(setting) } } : {}),
+      },
+    );
     this.setting = setting;
     this.commitRules = rules;
     this.option = durability;

@@ -1,0 +1,54 @@
+/** The keeper of the lease (failover/guard/keeper.ts). The agent starts it with the runtime directory, and it ends with its standard input. */
+
+import { createInterface } from 'node:readline';
+import { Keeper } from './failover/guard/keeper.ts';
+import { decodeMandate } from './daemon/keeper/mandate-line.ts';
+import { renewalFromOthers } from './failover/guard/renewal.ts';
+import { systemClock } from './host/clock/system.ts';
+import { markFenced } from './host/events/fence-marks.ts';
+import { createHttp } from './host/http/node.ts';
+import { tmpfsLease } from './host/lease/tmpfs.ts';
+import { notifier, watchdogLine } from './host/native/notify.ts';
+import { killStart } from './host/units/kill-start.ts';
+import { runtimeDirectory } from './model/places.ts';
+import type { SecretBundle } from './model/secret.ts';
+import { createHttpPeers, newAsker } from './providers/peers/http.ts';
+
+const runtime = process.argv[2] ?? runtimeDirectory;
+const clock = systemClock();
+const client = { http: createHttp(), asker: newAsker() };
+const notify = notifier(process.env['NOTIFY_SOCKET']);
+let key: SecretBundle | undefined;
+
+const keeper = new Keeper({
+  clock,
+  file: tmpfsLease(runtime),
+  prove: ({ epoch }, { port, ...electorate }) =>
+    renewalFromOthers({ ...electorate, epoch, key }, createHttpPeers({ ...client, port })),
+  kill: (guarded) => {
+    if (!killStart(guarded.unit, guarded.start)) return false;
+    markFenced(runtime, guarded, { by: 'kill', cause: 'unattended' });
+    return true;
+  },
+  watch: (ms) => notify([watchdogLine(ms)]),
+  // In the form of the agent's warnings.
+  say: (msg) => process.stderr.write(`${JSON.stringify({ level: 40, time: clock.now().wall, msg })}\n`),
+});
+
+let timer: NodeJS.Timeout | undefined;
+const look = (): void => {
+  clearTimeout(timer);
+  timer = setTimeout(look, keeper.look());
+};
+
+// `systemctl kill` signals every process of the unit.
+for (const signal of ['SIGHUP', 'SIGINT', 'SIGTERM']) process.on(signal, () => undefined);
+
+for await (const line of createInterface({ input: process.stdin })) {
+  const told = decodeMandate(line);
+  if (told === undefined) break;
+  key = told.key;
+  keeper.take(told.mandate);
+  look();
+}
+process.exit(0);
