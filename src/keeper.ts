@@ -1,8 +1,8 @@
 /** The keeper of the lease (failover/guard/keeper.ts). The agent starts it with the runtime directory, and it ends with its standard input. */
 
 import { createInterface } from 'node:readline';
-import { Keeper } from './failover/guard/keeper.ts';
 import { decodeMandate } from './daemon/keeper/mandate-line.ts';
+import { Keeper } from './failover/guard/keeper.ts';
 import { renewalFromOthers } from './failover/guard/renewal.ts';
 import { systemClock } from './host/clock/system.ts';
 import { markFenced } from './host/events/fence-marks.ts';

@@ -13,7 +13,6 @@ import { checks } from './parts/checks.ts';
 import { commits } from './parts/commits.ts';
 import { discovery } from './parts/discovery.ts';
 import { failover } from './parts/failover.ts';
-import { first } from './parts/first.ts';
 import { fleet } from './parts/fleet.ts';
 import { gaps } from './parts/gaps.ts';
 import { hook } from './parts/hook.ts';
@@ -65,7 +64,6 @@ const parts: readonly Part[] = [
   relayLog,
   tls,
   gaps,
-  first,
   patroni,
   ...sizes,
   ...saturation,

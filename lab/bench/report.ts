@@ -10,7 +10,7 @@ const head = `# Measurements
 
 ## Summary
 
-- **How long writes stop** is measured [on an idle MariaDB](#time-without-commits), [against Patroni](#postgresql-against-patroni),
+- **How long writes stop** is measured [on idle clusters](#time-without-commits), [against Patroni](#postgresql-against-patroni),
   [with gigabytes under load](#more-data-mariadb) and [on a saturated primary](#a-saturated-primary-mariadb). The loss of a host costs
   mostly the wait for its lease. A saturated MySQL or MariaDB adds its replica's backlog.
 - **What applications see** is measured with [connection pools](#connection-pools-in-a-switchover), [the router](#through-the-router),

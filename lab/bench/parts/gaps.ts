@@ -1,37 +1,37 @@
-/** How long clients go without a commit when the primary is lost or moved, with and without Orchestrator. */
+/** How long clients go without a commit when the primary is lost or moved, in this release and the one before. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Host, step } from '../../bed/index.ts';
+import { type Host, type Image, step, withPackage } from '../../bed/index.ts';
 import { faultsOf, startLoad } from '../../client/load.ts';
 import {
   agentYaml,
   type Cluster,
+  type ClusterOptions,
   formedCluster,
-  withOrchestratorFirst,
+  postgresqlYaml,
   withoutOrchestrator,
 } from '../../cluster/cluster.ts';
+import { postgresqlPackages } from '../../cluster/images.ts';
 import { untilAnswered, untilConverged } from '../../cluster/look.ts';
 import { signalServer } from '../../cluster/server.ts';
 import { primaryHostOf, untilTopologyIs } from '../../cluster/standing.ts';
+import { releasedDeb, releasedImage } from '../../package/released.ts';
 import { median } from '../measure.ts';
 import { hasOrchestrator } from '../orchestrator-alone.ts';
-import type { Options, Part, Result } from '../part.ts';
-import { spreadCells, spreadHead } from '../spread.ts';
+import type { Budget, Options, Part, Result } from '../part.ts';
+import { spreadCells } from '../spread.ts';
 import { tableOf } from '../table.ts';
 
 export interface Move {
   readonly name: string;
-  /** With `failover: agents`, s. */
-  readonly target: number;
   readonly begin: (cluster: Cluster, primary: Host) => Promise<unknown>;
   readonly end?: (cluster: Cluster, primary: Host) => Promise<unknown>;
 }
 
 export const moves: readonly Move[] = [
-  { name: 'switchover', target: 1, begin: (_, primary) => primary.run(['agent', 'switchover', '--yes']) },
-  { name: 'the server is killed', target: 2.5, begin: (_, primary) => signalServer(primary, 'KILL') },
+  { name: 'switchover', begin: (_, primary) => primary.run(['agent', 'switchover', '--yes']) },
+  { name: 'the server is killed', begin: (_, primary) => signalServer(primary, 'KILL') },
   {
     name: 'the host loses power',
-    target: 7.5,
     begin: (_, primary) => primary.pullPlug(),
     end: (_, primary) => primary.boot(),
   },
@@ -48,8 +48,17 @@ export const untilReady = async (cluster: Cluster, byAgents: boolean): Promise<v
   await untilAnswered(primary, ['switchover', '--dry-run'], 0, 'move from');
 };
 
+/** About what Parameter Store takes, ms. */
+const storeMs = { read: 20, write: 60 };
+
+export const slowStore = async ({ aws }: Cluster): Promise<void> => {
+  const latency = { service: 'ssm', kind: 'latency', count: 'always' } as const;
+  await aws.faults.add({ ...latency, ms: storeMs.read });
+  await aws.faults.add({ ...latency, action: 'PutParameter', ms: storeMs.write - storeMs.read });
+};
+
 const gapOf = async (cluster: Cluster, move: Move, byAgents: boolean): Promise<number> => {
-  const load = await startLoad(cluster, { idle: false });
+  const load = await startLoad(cluster, { idle: false, watchMs: 250 });
   await sleep(restMs);
   await move.begin(cluster, load.writer);
   await load.untilAcknowledged(Date.now() + 500, cluster.hosts);
@@ -61,19 +70,49 @@ const gapOf = async (cluster: Cluster, move: Move, byAgents: boolean): Promise<n
   return seen.outageMs / 1_000;
 };
 
+const former = { name: '0.4.0', commit: 'f03c596' };
+
+interface Setup {
+  readonly name: string;
+  readonly options: Pick<ClusterOptions, 'server'> & { readonly yaml: string };
+  readonly formerImage: () => Promise<Image>;
+  /** For each of `moves`, s. A killed PostgreSQL is held against Patroni. */
+  readonly targets: readonly (number | undefined)[];
+}
+
+const setups: readonly Setup[] = [
+  {
+    name: 'MariaDB',
+    options: { yaml: withoutOrchestrator(agentYaml) },
+    formerImage: () => releasedImage(former.commit),
+    targets: [0.5, 1.2, 4],
+  },
+  {
+    name: 'MariaDB with Orchestrator',
+    options: { yaml: agentYaml },
+    formerImage: () => releasedImage(former.commit),
+    targets: [0.5, 1.2, 4],
+  },
+  {
+    name: 'PostgreSQL',
+    options: { yaml: postgresqlYaml, server: 'postgresql' },
+    formerImage: async () => withPackage(await postgresqlPackages(), await releasedDeb(former.commit)),
+    targets: [1, undefined, 4],
+  },
+];
+
 /** The gaps of each move, s. */
-export const gapsOf = async (
-  yamlAtBoot: string,
-  runs: number,
-  some = moves,
-): Promise<readonly (readonly number[])[]> => {
-  const byAgents = !yamlAtBoot.includes('profile: orchestrator');
-  const cluster = await step('a cluster of three', () => formedCluster({ name: 'gaps', yamlAtBoot }));
-  const gaps = some.map((): number[] => []);
+const gapsOf = async ({ name, options }: Setup, runs: number, image?: Image): Promise<number[][]> => {
+  const byAgents = !options.yaml.includes('profile: orchestrator');
+  const cluster = await step(`${name}, ${image ? former.name : 'this release'}`, () =>
+    formedCluster({ name: 'gaps', ...options, ...(image && { image }) }),
+  );
+  const gaps = moves.map((): number[] => []);
   try {
+    await slowStore(cluster);
     await untilReady(cluster, byAgents);
     for (let run = 1; run <= runs; run += 1)
-      for (const [i, move] of some.entries())
+      for (const [i, move] of moves.entries())
         gaps[i]?.push(await step(`${move.name}, ${run} of ${runs}`, () => gapOf(cluster, move, byAgents)));
     return gaps;
   } finally {
@@ -81,33 +120,34 @@ export const gapsOf = async (
   }
 };
 
-export const orchestratorName = (): string =>
-  hasOrchestrator() ? 'the real Orchestrator' : 'the stand-in for Orchestrator';
+const cellOf = (gaps: readonly number[] = []): string => {
+  const [least, middle, most] = spreadCells(gaps);
+  return `${middle} (${least} to ${most})`;
+};
 
 const measure = async ({ failovers }: Options): Promise<readonly Result[]> => {
-  const own = await gapsOf(withoutOrchestrator(agentYaml), failovers);
-  const arbiters = await gapsOf(withOrchestratorFirst(agentYaml), failovers);
-  const rowsOf = (title: string, gaps: typeof own) => [
-    [`**${title}**`, ...spreadHead.map(() => '')],
-    ...moves.map(({ name }, i) => [name, ...spreadCells(gaps[i] ?? [])]),
-  ];
-  const rows = [
-    ...rowsOf('`failover: agents`', own),
-    ...rowsOf(`${orchestratorName()}, with \`failover_first: orchestrator\``, arbiters),
-  ];
-  const budgets = moves.map(({ name, target }, i) => ({
-    what: `\`failover: agents\`, ${name}: the median`,
-    measured: median(own[i] ?? []),
-    allowed: target,
-    unit: 's',
-  }));
-  return [{ text: `Runs of each: ${failovers}.\n\n${tableOf(['s', ...spreadHead], rows)}`, budgets }];
+  const rows: string[][] = [];
+  const budgets: Budget[] = [];
+  for (const setup of setups) {
+    const own = await gapsOf(setup, failovers);
+    const before = await gapsOf(setup, failovers, await setup.formerImage());
+    for (const [i, move] of moves.entries()) {
+      const what = `${setup.name}, ${move.name}`;
+      const allowed = setup.targets[i];
+      rows.push([what, cellOf(own[i]), cellOf(before[i])]);
+      if (allowed !== undefined) budgets.push({ what, measured: median(own[i] ?? []), allowed, unit: 's' });
+    }
+  }
+  const orchestrator = hasOrchestrator() ? 'the real Orchestrator' : 'the stand-in for Orchestrator';
+  const table = tableOf(['median (least to most), s', 'this release', former.name], rows);
+  return [{ text: `Runs of each: ${failovers}, with ${orchestrator}.\n\n${table}`, budgets }];
 };
 
 export const gaps: Part = {
   name: 'gaps',
   title: 'Time without commits',
-  about:
-    'The longest time between two acknowledged inserts of three clients. Three lossless MariaDB hosts share one machine. A killed server is replaced, and then rejoins.',
+  about: `The longest time between two acknowledged inserts of three clients, in new clusters with their defaults. Three hosts share one machine. The
+emulated role store answers in ${storeMs.read} ms, and takes ${storeMs.write} ms for a write. A killed MariaDB is replaced, and a killed PostgreSQL is started again if that takes
+less than a second. In ${former.name}, Orchestrator goes first. [A trace](switchover.md#where-the-time-goes) shows where the time goes.`,
   here: measure,
 };

@@ -1,4 +1,5 @@
 /** PostgreSQL under the agents against PostgreSQL under Patroni, in turn on the same three hosts. */
+
 import { withAgent } from '../../bed/index.ts';
 import { must } from '../../bed/run.ts';
 import { type Cluster, layCluster } from '../../cluster/cluster.ts';
@@ -10,6 +11,7 @@ import { patroniDefaults, patroniShortest, withPatroni } from '../postgresql/pat
 import { burstSeconds, crowds, events, measureRound, type Round } from '../postgresql/round.ts';
 import { spreadCells } from '../spread.ts';
 import { tableOf } from '../table.ts';
+import { slowStore } from './gaps.ts';
 
 const managers = [agents, patroniDefaults, patroniShortest];
 
@@ -76,6 +78,7 @@ const measure = async ({ failovers }: Options): Promise<readonly Result[]> => {
   const image = await withAgent(await withPatroni(await postgresqlPackages()));
   const cluster = await layCluster({ name: 'patroni', server: 'postgresql', image });
   try {
+    await slowStore(cluster);
     const measured: (readonly Round[])[] = [];
     // The agents come last: they leave units that would start beside Patroni.
     for (const manager of managers.toReversed())
@@ -103,7 +106,7 @@ export const patroni: Part = {
 
 - **Patroni** has \`synchronous_mode: quorum\`, strict, with \`pg_rewind\` and no TLS. Its etcd runs on the same hosts, and is never led from the primary's.
   "Shortest" is the least that it accepts (\`ttl: 20\`, \`loop_wait: 1\`, \`retry_timeout: 3\`), and \`wal_retrieve_retry_interval = 100ms\`.
-- **The agents** have their defaults, and replicate over TLS. Their role store is emulated, and answers sooner than AWS would.
+- **The agents** have their defaults, and replicate over TLS. Their role store is emulated, with [the delays of AWS](#time-without-commits).
 - **The gap** is the longest time between two acknowledged inserts of three clients, which ask the servers who takes writes.
   Each event comes at a random moment. A crash kills all of the server's processes, and the server may stay the primary.
 - **Whole again** is from the event, or the power's return, until a new row is on all three servers.

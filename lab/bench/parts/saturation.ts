@@ -127,7 +127,7 @@ const measure = async (server: keyof typeof databases, options: Options): Promis
   const minutes = Number.isFinite(options.minutes) ? options.minutes : 5;
   const rows: string[][] = [];
   let most = 0;
-  for (const option of ['', `max_backlog: ${limitSeconds}s`]) {
+  for (const option of ['max_backlog: off', '']) {
     const { rate, backlogs, gap } = await runOn(server, option, minutes);
     most = Math.max(...backlogs);
     const seconds = [most, backlogs.at(-1) ?? Number.NaN, gap].map((one) => one.toFixed(1));
@@ -153,7 +153,7 @@ const measure = async (server: keyof typeof databases, options: Options): Promis
 const method = `\`npm run bench -- saturation\` measures this section and the next two. ${clients} clients write as fast as they can to a new cluster with
 \`failover: agents\`: sysbench's \`oltp_write_only\` on 4 × 100,000 rows, or pgbench's \`simple-update\` at scale 10. Then the primary loses its power.
 The backlog is what \`agent status\` estimates. The gap is a ledger's, and includes the wait for the lease, as [without load](#time-without-commits).
-If the backlog has exceeded ${limitSeconds} s, a second run has \`max_backlog\`. All hosts share the machine's cores, so a replica applies faster once the primary is off.`;
+If the backlog has exceeded ${limitSeconds} s, a second run has a new cluster's default. All hosts share the machine's cores, so a replica applies faster once the primary is off.`;
 
 export const saturation: readonly Part[] = (['mariadb', 'mysql', 'postgresql'] as const).map((server) => ({
   name: `saturation-${server}`,

@@ -1,8 +1,9 @@
 /** The line by which the agent hands a mandate and the peers' key to its keeper. The keeper's program may be of a later release. */
+
+import type { Mandate } from '../../failover/guard/keeper.ts';
 import { reveal } from '../../host/reveal.ts';
 import { isFields, parseJson } from '../../lib/json.ts';
 import { Secret, type SecretBundle } from '../../model/secret.ts';
-import type { Mandate } from '../../failover/guard/keeper.ts';
 
 const purposes = ['peer', 'peer-other'];
 

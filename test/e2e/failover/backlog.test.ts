@@ -127,7 +127,17 @@ describe.each(['mariadb', 'mysql', 'postgresql'] as const)('a saturated cluster 
     await cluster?.down();
   });
 
-  it('has a backlog that status names, and slows nobody without the option', async () => {
+  if (server !== 'postgresql')
+    it('is slowed by default', async () => {
+      await expect
+        .poll(async () => (await overviewOf(primary)).sentence, often)
+        .toContain('Writers are being slowed');
+      for (const end = Date.now() + 20_000; Date.now() < end; await sleep(1_000))
+        expect(await backlog()).toBeLessThanOrEqual(limitSeconds);
+    });
+
+  it('has a backlog that status names, and slows nobody with `off`', async () => {
+    await reconfigure(cluster.hosts, hurried(`${yaml}      max_backlog: off\n`));
     await expect
       .poll(async () => (await overviewOf(primary)).sentence, often)
       .toMatch(/A failover would wait about .* for orders-\d to apply its backlog\.$/);

@@ -67,7 +67,8 @@ export const broken: { readonly [rule: string]: Rules } = {
       : { ...input, claimed: { ...input.claimed, mono: Number.NEGATIVE_INFINITY } },
   ),
   'lease rule: absence from the list proves a writer closed': {
- ...shown(absentIsTerminated),
- // The shorter lease has nearly always ended by the claim.
- isFormer: () => true },
+    ...shown(absentIsTerminated),
+    // The shorter lease has nearly always ended by the claim.
+    isFormer: () => true,
+  },
 };

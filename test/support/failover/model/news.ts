@@ -19,7 +19,8 @@ export interface Heard {
 const readingMs = 700;
 
 /** Not while a history is set up, nor after its faults. */
-const isDelayed = ({ now, isCalm, delays }: World, share: number): boolean => now > 0 && !isCalm && delays.happens(share);
+const isDelayed = ({ now, isCalm, delays }: World, share: number): boolean =>
+  now > 0 && !isCalm && delays.happens(share);
 
 const heardBy = ({ agent }: Host): Heard => {
   agent.heard ??= { answers: new Map(), entries: new EpochEntries(), reading: undefined };

@@ -1,5 +1,5 @@
 /** Who may claim the next epoch, and what keeps one from it (the claim rule in docs/internals/protocol.md). */
-import { staleAfterMs } from '../../../../src/model/report.ts';
+
 import { describe, expect, it } from 'vitest';
 import { holderTerms } from '../../../../src/failover/lease/terms.ts';
 import { decideRole } from '../../../../src/failover/role/decide.ts';
@@ -7,6 +7,7 @@ import type { LocalServer } from '../../../../src/failover/role/types.ts';
 import type { ArbiterView, SeenRecovery, SeenServer } from '../../../../src/model/arbiter.ts';
 import type { PeerAnswer } from '../../../../src/model/peer.ts';
 import { known, unknown } from '../../../../src/model/reading.ts';
+import { staleAfterMs } from '../../../../src/model/report.ts';
 import type { RoleRecord } from '../../../../src/model/roles.ts';
 import * as by from '../../../support/builders/mysql.ts';
 import { arbiter, recovery, roleInput, seen } from '../../../support/builders/role.ts';

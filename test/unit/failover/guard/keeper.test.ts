@@ -1,8 +1,8 @@
 /** The keeper renews a lease for an agent that is late, and kills a server that has outlived its lease. */
 import { describe, expect, it } from 'vitest';
+import { decodeMandate, encodeMandate } from '../../../../src/daemon/keeper/mandate-line.ts';
 import { KeeperProcess } from '../../../../src/daemon/keeper/process.ts';
 import { type Electorate, Keeper, type Mandate, standInMs } from '../../../../src/failover/guard/keeper.ts';
-import { decodeMandate, encodeMandate } from '../../../../src/daemon/keeper/mandate-line.ts';
 import { renewalFromOthers } from '../../../../src/failover/guard/renewal.ts';
 import { defaultTerms, enforcement } from '../../../../src/model/lease.ts';
 import { Secret, type SecretBundle } from '../../../../src/model/secret.ts';
