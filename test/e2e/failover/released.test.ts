@@ -53,6 +53,23 @@ describe.each(stored)('%s of %s', (server, commit) => {
     },
   );
 
+  if (commit === 'f03c596')
+    step("while releases are mixed, it survives the loss of either release's primary", async () => {
+      const mixed = await startLoad(cluster, { idle: false, clients: 2 });
+      for (const to of [cluster.bed.host('orders-1'), upgraded]) {
+        const [primary] = await rolesOf(cluster.hosts);
+        await untilAnswered(primary, ['status'], 0, 'would be survived.');
+        if (primary !== to) await untilAnswered(upgraded, ['switchover', '--to', to.instanceId, '--yes'], 0, 'is the primary');
+        const [lost, ...replicas] = await rolesOf(cluster.hosts);
+        await untilAnswered(lost, ['status'], 0, 'would be survived.');
+        await lost.pullPlug();
+        await mixed.untilAcknowledged(Date.now(), replicas);
+        await lost.boot('started');
+      }
+      await rolesOf(cluster.hosts);
+      expect(faultsOf(await mixed.stop(cluster.hosts))).toEqual([]);
+    });
+
   step('apt upgrades the others, and no server restarts and no commit fails', async () => {
     load = await startLoad(cluster, { idle: false, clients: 2 });
     const starts = () =>
