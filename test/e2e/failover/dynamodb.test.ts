@@ -42,15 +42,17 @@ const cutOff = (primary: Host, others: readonly Host[]): Promise<unknown> =>
 
 describe.each(['mariadb', 'postgresql'] as const)('%s', { timeout: 300_000 }, (server) => {
   shareCluster(async () => {
-    const yaml = hurried(yamls[server].replace(/provider: ssm\n.*/, 'provider: dynamodb\n  table: roles'));
+    const yaml = hurried(yamls[server].replace('provider: ssm', 'provider: dynamodb'));
     const laid = await layCluster({ name: 'dynamodb', server, yaml });
-    await laid.aws.world.createTable('roles');
+    await laid.aws.world.createTable('hostkeel');
     await laid.bed.bootAll();
     return laid;
   });
 
   it('switches over, and keeps nothing in SSM', async () => {
-    const [before, after] = await through('switchover', (primary) => primary.run(['agent', 'switchover', '--yes']));
+    const [before, after] = await through('switchover', (primary) =>
+      primary.run(['agent', 'switchover', '--yes']),
+    );
     expect(after).not.toBe(before);
     expect(await cluster.aws.world.parameters('/hostkeel')).toEqual({});
   });

@@ -59,7 +59,8 @@ describe.each(stored)('%s of %s', (server, commit) => {
       for (const to of [cluster.bed.host('orders-1'), upgraded]) {
         const [primary] = await rolesOf(cluster.hosts);
         await untilAnswered(primary, ['status'], 0, 'would be survived.');
-        if (primary !== to) await untilAnswered(upgraded, ['switchover', '--to', to.instanceId, '--yes'], 0, 'is the primary');
+        if (primary !== to)
+          await untilAnswered(upgraded, ['switchover', '--to', to.name, '--yes'], 0, 'is the primary');
         const [lost, ...replicas] = await rolesOf(cluster.hosts);
         await untilAnswered(lost, ['status'], 0, 'would be survived.');
         await lost.pullPlug();
