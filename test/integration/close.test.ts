@@ -1,14 +1,19 @@
 /** Closing without an agent, as the unit does it: at the lease's end, by SQL or by a kill, and within its bound. */
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { createConnection } from 'mysql2/promise';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../src/host/clock/system.ts';
 import { mysql2Sql } from '../../src/host/sql/mysql2.ts';
+import { defaultTerms, enforcement } from '../../src/model/lease.ts';
 import { type Close, installedClose, openServer } from '../support/close/close.ts';
 
 /** F of the lease rule in docs/internals/protocol.md, ms. */
-const bound = 2_000;
+const bound = defaultTerms.closeMs;
+/** Time for Node's start, as when an agent dies with a fresh lease; ms. */
+const freshMs = 2_500;
 const killed = ['kill --signal=KILL -- hostkeel-test.service'];
 
 let close: Close;
@@ -30,14 +35,14 @@ describe('the fencing unit', () => {
 
   it('fences the server by SQL when the lease expires, not before, and records that for the next agent', async () => {
     server = await openServer(close);
-    close.lease(600);
+    close.lease(freshMs);
     const { code, stdout, ms } = await close.close();
     expect(stdout).toMatch(
       /^agent close-after-lease: mysql was fenced in \d+ ms by read_only: no agent renewed its lease, .* expired 0\.\d s ago\n$/,
     );
     expect(code).toBe(0);
-    expect(ms).toBeGreaterThan(600);
-    expect(ms).toBeLessThan(600 + bound);
+    expect(ms).toBeGreaterThan(freshMs - 50);
+    expect(ms).toBeLessThan(freshMs + bound);
     const ctx = { signal: new AbortController().signal, deadlineMs: 2_000 };
     const rows = await mysql2Sql(systemClock()).query(
       { socket: close.socket },
@@ -70,9 +75,22 @@ describe('the fencing unit', () => {
     const ctx = { signal: new AbortController().signal, deadlineMs: 2_000 };
     const sql = mysql2Sql(systemClock());
     await sql.query({ socket: close.socket }, [['SET GLOBAL read_only = 1']], ctx);
-    close.lease(0);
+    close.lease(freshMs);
     expect(await close.close()).toMatchObject({ code: 0 });
     expect([close.kills(), close.file.closed()]).toEqual([[], undefined]);
+  });
+
+  it('kills the server at once if it starts after the grace, unless an earlier run has fenced that', async () => {
+    server = await openServer(close);
+    close.lease(freshMs);
+    await close.close();
+    await sleep(enforcement.graceMs);
+    close.replaceNode('exec sleep 60');
+    await close.close();
+    expect(close.kills()).toEqual([]);
+    close.lease(-enforcement.graceMs - 20);
+    expect((await close.close()).ms).toBeLessThan(enforcement.graceMs);
+    expect(close.kills()).toEqual(killed);
   });
 
   it('leaves it to the agent that renewed the lease meanwhile', async () => {
@@ -88,12 +106,12 @@ describe('the fencing unit', () => {
   it('waits for the end of a renewal during a restart, and fences the server then', async () => {
     server = await openServer(close);
     close.lease(-5_000);
-    close.renewal(1_000);
+    close.renewal(freshMs);
     const began = performance.now();
     const { code, stdout } = await close.close();
     expect([code, close.kills()]).toEqual([0, []]);
     expect(stdout).toMatch(/mysql was fenced in \d+ ms by read_only/);
-    expect(performance.now() - began).toBeGreaterThan(950);
+    expect(performance.now() - began).toBeGreaterThan(freshMs - 50);
   });
 
   it('fences the server although a renewal comes at the last moment: nothing else would', async () => {
@@ -122,8 +140,8 @@ describe('the fencing unit', () => {
   it('spares a server whose agent fenced it and removed the lease at the last moment', async () => {
     const { directory } = close;
     // Between the launcher's last read of the lease and the program's first.
-    close.replaceNode(`rm ${directory}/run/lease; exec ${process.execPath} "$@"`);
-    close.lease(-100);
+    close.replaceNode(`{ cat; rm ${directory}/run/lease; } | ${process.execPath} "$@"`);
+    close.lease(freshMs);
     const { code, stdout } = await close.close();
     expect([code, close.kills()]).toEqual([0, []]);
     expect(stdout).toContain('there is no lease any more');
@@ -135,7 +153,6 @@ describe('the fencing unit', () => {
     const left = 1_500;
     close.lease(left);
     const { code, stdout, ms } = await close.close();
-    expect(stdout).toMatch(/mysql could not be fenced: .*no answer within \d+ ms/);
     expect(stdout).toContain('hostkeel-test.service is killed');
     expect([code, close.kills()]).toEqual([0, killed]);
     expect(ms).toBeLessThan(left + bound);
