@@ -93,9 +93,9 @@ export class Supervision {
   tick(longestTurnMs: number): void {
     if (this.#clock.now().mono - this.#lastTurn > longestTurnMs) return;
     if (!this.#ready && this.#clock.now().mono >= this.#releaseAt) this.#notify(this.#becomeReady());
-    if (!this.#ready) this.#notify(['EXTEND_TIMEOUT_USEC=30000000']);
-    // Sent after the extension, which also moves the watchdog's deadline. A hang must be noticed before READY too.
-    if (this.#unitMs > 0) this.#notify(this.#feeding());
+    // An extension also moves the watchdog's deadline. In one message, systemd takes it first, and nothing can stall between the two.
+    const lines = [...(this.#ready ? [] : ['EXTEND_TIMEOUT_USEC=30000000']), ...this.#feeding()];
+    if (lines.length > 0) this.#notify(lines);
   }
 
   /** `killAt`: when the server must have been fenced, ms since boot. Without a lease, the unit's own timeout applies. */

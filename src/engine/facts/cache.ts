@@ -14,6 +14,10 @@ const hungMs = 1_000;
 export class Cached<T> {
   #good: Known<T> | undefined;
   #stale = false;
+  /** Counts the calls of `expire`. An answer that was asked for before one stays stale. */
+  #expiries = 0;
+  /** The time of an earlier process's value may be from another boot. */
+  #isOwn = false;
   #hangs = false;
   #failingSince: number | undefined;
   #last: Reading<T> | undefined;
@@ -32,6 +36,7 @@ export class Cached<T> {
   /** Makes the next `get` ask again, however fresh the answer is. */
   expire(): void {
     this.#stale = true;
+    this.#expiries += 1;
     this.#triedAt = Number.NEGATIVE_INFINITY;
   }
 
@@ -125,12 +130,14 @@ export class Cached<T> {
 
   /** Queries the source. Never rejects. */
   async #ask(ask: (ctx: CallContext) => Promise<T>, ctx: CallContext, before: Instant): Promise<Reading<T>> {
+    const expiries = this.#expiries;
     try {
       // Dated from before the request: an answer must not count as newer than the moment it was requested.
       const answer = known(await ask(ctx), before);
       // Of two requests that overlap, the earlier one may end last.
-      if (this.#good === undefined || this.#stale || this.#good.at.mono <= before.mono) this.#good = answer;
-      this.#stale = false;
+      if (this.#good === undefined || !this.#isOwn || this.#good.at.mono <= before.mono) this.#good = answer;
+      this.#isOwn = true;
+      if (expiries === this.#expiries) this.#stale = false;
       this.#failingSince = undefined;
       return this.#good;
     } catch (error) {

@@ -127,11 +127,15 @@ export class PeerReader {
     const following = this.#following;
     if (asking === undefined || following === undefined) return;
     const limits = { signal: following.signal, deadlineMs: peerMs };
-    for (const peer of asking.peers)
-      this.#askOne(asking, peer, { wake: false, after: '' }, limits).then(
-        ({ status }) => status && following.onNews(),
-        () => undefined,
-      );
+    const askUntilKept = async (peer: Voter): Promise<void> => {
+      const answer = await this.#askOne(asking, peer, { wake: false, after: '' }, limits);
+      const kept = this.#heard.get(nameOf(peer));
+      if (answer.status === undefined) return;
+      // Without news, nothing tells which of two answers that overlap is the newer one.
+      if (kept?.answer !== answer && kept?.news === undefined) return askUntilKept(peer);
+      following.onNews();
+    };
+    for (const peer of asking.peers) askUntilKept(peer).catch(() => undefined);
   }
 
   /** Never rejects. */

@@ -92,21 +92,30 @@ export class HeldLease {
    */
   set(lease: Lease): string | undefined {
     const { guarded, end } = lease;
+    const before = { lease: this.#lease, isInherited: this.#isInherited };
+    // The watchdog is set first, because the fencing unit ends when it sees the new file.
+    this.#keep(lease, false);
     try {
       this.#file.write({ guarded, end, pid: this.#pid });
       this.#isInFile = true;
     } catch (error) {
       const because = `the lease cannot be written: ${messageOf(error)}`;
-      const isFoundOpen = this.#lease === undefined && guarded.open;
+      const isFoundOpen = before.lease === undefined && guarded.open;
       // Somebody may have removed the file since.
       this.#isInFile &&= this.#file.read() !== undefined;
-      if (!this.#isInFile && !isFoundOpen) return because;
+      if (!this.#isInFile && !isFoundOpen) {
+        this.#keep(before.lease, before.isInherited);
+        return because;
+      }
     }
-    this.#lease = lease;
-    this.#isInherited = false;
     this.#limit = Number.POSITIVE_INFINITY;
-    this.#onChange();
     return undefined;
+  }
+
+  #keep(lease: Lease | undefined, isInherited: boolean): void {
+    this.#lease = lease;
+    this.#isInherited = isInherited;
+    this.#onChange();
   }
 
   /**

@@ -42,7 +42,15 @@ export const tmpfsLease = (runtime: string): LeaseFile => {
     },
     write(record) {
       mkdirSync(runtime, { recursive: true, mode: 0o755 });
-      replace(lease, encodeLease(record));
+      const text = encodeLease(record);
+      try {
+        replace(lease, text);
+      } catch (error) {
+        // A full /run has no room for a second file. With its old end, the keeper or the fencing unit could kill a healthy server.
+        const size = statSync(lease, { throwIfNoEntry: false })?.size;
+        if (size !== Buffer.byteLength(text)) throw error;
+        writeFileSync(lease, text, { flag: 'r+' });
+      }
     },
     remove() {
       for (const path of [lease, renewal]) rmSync(path, { force: true });

@@ -107,7 +107,10 @@ it('status says what the successor has left to apply and for how long, and start
     { length: 120 },
     (_, n) => `INSERT INTO slow.t SELECT ${n} + SLEEP(@@read_only / 4)`,
   );
-  await sql(writer, ['SET SESSION binlog_format = STATEMENT', ...rows].join('; '));
+  await sql(
+    writer,
+    ['SET SESSION binlog_format = STATEMENT, skip_parallel_replication = 1', ...rows].join('; '),
+  );
   await writer.pullPlug();
   const seen: string[] = [];
   await until(

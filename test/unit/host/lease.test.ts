@@ -1,5 +1,5 @@
 /** The lease's file: whole or not there, readable by a shell, and nobody's when it cannot be understood. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -34,6 +34,15 @@ describe("the lease's file", () => {
     file.remove();
     file.remove();
     expect(file.read()).toBeUndefined();
+  });
+
+  it('is renewed in place if no second file can be made, but not changed otherwise', () => {
+    const file = tmpfsLease(folder);
+    file.write(record);
+    mkdirSync(join(folder, 'lease.new'));
+    file.write({ ...record, end: 15_345 });
+    expect(() => file.write({ ...record, guarded: guardedServer() })).toThrow();
+    expect(file.read()).toEqual({ ...record, end: 15_345 });
   });
 
   it('is nothing to act upon when a part of it is missing or of another version', () => {

@@ -83,10 +83,10 @@ describe('supervision', () => {
     expect(unwatched.supervision.tickMs).toBe(enforcement.watchdogMs / 4);
   });
 
-  it('feeds the watchdog after an extension, which moves the end of both', () => {
+  it('feeds the watchdog in one message with an extension, which moves the end of both', () => {
     const { sent, supervision } = setUp(2_000);
     supervision.tick(1000);
-    expect(sent).toEqual([['EXTEND_TIMEOUT_USEC=30000000'], fed(2_000)]);
+    expect(sent).toEqual([['EXTEND_TIMEOUT_USEC=30000000', ...fed(2_000)]]);
   });
 
   it('shortens the watchdog with a lease, and never lets it reach beyond the time of the kill', () => {

@@ -25,6 +25,19 @@ describe('a cached reading', () => {
     expect(await cached.get(100, ask, ctx)).toMatchObject({ value: 2 });
   });
 
+  it('is neither replaced nor made fresh by a slow answer that was asked for earlier', async () => {
+    const { clock, advance } = setUp();
+    const cached = new Cached<string>(clock);
+    const slow = Promise.withResolvers<string>();
+    const first = cached.get(0, () => slow.promise, ctx);
+    advance(10);
+    await cached.get(0, async () => 'newer', ctx);
+    cached.expire();
+    slow.resolve('older');
+    expect(await first).toMatchObject({ value: 'newer' });
+    expect(await cached.get(1_000, async () => 'newest', ctx)).toMatchObject({ value: 'newest' });
+  });
+
   it('is as old as the question, not as the answer', async () => {
     const { clock, advance } = setUp();
     const reading = await new Cached<string>(clock).get(

@@ -82,6 +82,17 @@ describe('following a peer', () => {
     expect(status()?.acknowledged).toBe(2);
   });
 
+  it('misses no wake-up of such an agent that comes while it is being asked', async () => {
+    const { world, reader, status } = await following(true);
+    world.slowMs = 50;
+    reader.askAgain();
+    await vi.advanceTimersByTimeAsync(10);
+    world.status = { acknowledged: 2 };
+    reader.askAgain();
+    await vi.advanceTimersByTimeAsync(200);
+    expect(status()?.acknowledged).toBe(2);
+  });
+
   it('ages a kept answer, and drops it when the host is silent', async () => {
     const { own, world, reader, status } = await following();
     world.status = { ageMs: 5, lastProofMs: 100 };

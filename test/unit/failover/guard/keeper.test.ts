@@ -177,6 +177,14 @@ describe('the guard', () => {
     expect(climbed).toEqual([]);
   });
 
+  it('sets the watchdog before the fencing unit can see its first renewal', async () => {
+    const file = new FakeLeaseFile();
+    const writtenBefore: number[] = [];
+    const { guard } = guardIn({ file, leaseChanged: () => void writtenBefore.push(file.ends.length) });
+    guard.checkLease();
+    expect([writtenBefore, file.ends.length]).toEqual([[0], 1]);
+  });
+
   it('has only the grace for a lease that has ended, and tells the keeper not to renew it', async () => {
     const { clock, guard, budgets, mandates } = await leased();
     clock.advance(leaseMs);
