@@ -37,7 +37,7 @@ interface Server {
 }
 
 const everyMs = 1_000;
-/** The time between two readings of a replica without a backlog and without the option `max_backlog`, ms. */
+/** The time between two readings of a replica without a backlog and without a limit, ms. */
 const calmMs = 5_000;
 const queryMs = 2_000;
 
@@ -133,8 +133,7 @@ export class BacklogWatch {
           ...(fallsBehind && { fallsBehind }),
         }
       : {};
-    this.#notBefore =
-      !progress?.left && (control.limitSeconds === undefined || control.isDefault) ? mono + calmMs : 0;
+    this.#notBefore = !progress?.left && control.limitSeconds === undefined ? mono + calmMs : 0;
   }
 
   #decide({ service, control, facts, isWritable }: Server): Throttle {

@@ -132,7 +132,9 @@ describe.each(['mariadb', 'mysql', 'postgresql'] as const)('a saturated cluster 
       await expect
         .poll(async () => (await overviewOf(primary)).sentence, often)
         .toContain('Writers are being slowed');
-      for (const end = Date.now() + 20_000; Date.now() < end; await sleep(1_000))
+      // The delay begins some seconds after such a surge.
+      await expect.poll(backlog, often).toBeLessThan(0.7 * limitSeconds);
+      for (const end = Date.now() + 10_000; Date.now() < end; await sleep(1_000))
         expect(await backlog()).toBeLessThanOrEqual(limitSeconds);
     });
 
