@@ -31,7 +31,7 @@ const page = async (file: string): Promise<Answer> => {
 const data = async (view: View): Promise<Answer> => {
   const { pageData } = await import('../../status/page/page-data.ts');
   const overview = await view.overview();
-  const facts = view.snapshot()?.facts;
+  const facts = view.newestFacts?.() ?? view.snapshot()?.facts;
   const epochs = facts === undefined ? [] : epochsReport(facts).epochs;
   return { ...json(200, pageData(overview, epochs)), headers: isolationHeaders };
 };

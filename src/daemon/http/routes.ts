@@ -160,7 +160,7 @@ const reportRoutes = (view: View): Routes['get'] => ({
   '/peer': localStatusRoute(view),
   '/status': () => detailed(view, (snapshot) => statusReport(snapshot, view.refused(), view.image())),
   '/peers': () => detailed(view, (s) => peersReport(s.facts)),
-  '/epochs': () => detailed(view, (s) => epochsReport(s.facts, s.outcome)),
+  '/epochs': () => detailed(view, (s) => epochsReport(view.newestFacts?.() ?? s.facts, s.outcome)),
   '/explain': () => detailed(view, explainReport),
 });
 

@@ -3,6 +3,7 @@
 import type { HostNames } from '../../cluster/members/names.ts';
 import type { Snapshot } from '../../engine/cycle/snapshot.ts';
 import type { KnownEvents } from '../../model/event.ts';
+import type { Facts } from '../../model/facts.ts';
 import type { OverviewReport } from '../../model/overview.ts';
 import type { News, PeerStatus, Reasons } from '../../model/peer.ts';
 import type { Serving } from '../../model/verdict.ts';
@@ -67,6 +68,8 @@ export interface OwnView {
 
 /** What the listeners ask of the daemon. */
 export interface View extends OwnView {
+  /** Of the roles' last pass, which the last cycle may be seconds behind. */
+  readonly newestFacts?: () => Facts | undefined;
   /** Queries the peers and builds the overview of the cluster. */
   overview(): Promise<OverviewReport>;
   names(): HostNames;

@@ -143,6 +143,7 @@ export const viewOf = (deps: ViewDeps): OwnView => {
       // The lease that the last cycle saw may have expired since.
       return latest && lease ? withLease(latest, lease) : latest;
     },
+    newestFacts: () => deps.agent.facts,
     refused: () => deps.board.refused,
     image: () => deps.image?.(),
     ownStatus: () => {

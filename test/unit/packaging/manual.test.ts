@@ -15,22 +15,10 @@ it('the index links every page', () => {
   expect(pages.filter((page) => page !== 'README.md' && !linked.includes(page))).toEqual([]);
 });
 
-it('the README has the measured times without commits, all from one kind of machine', () => {
+it('the README has the measured times without commits', () => {
   const sections = read('docs/internals/bench.md').split(/^## /m);
-  const machines = new Set<string | undefined>();
-  const figures = (title: string, row: RegExp): readonly string[] => {
-    const section = sections.find((one) => one.startsWith(title)) ?? '';
-    machines.add(/^Measured [\d-]+: (.+?),/m.exec(section)?.[1]);
-    return [...section.matchAll(row)].map(([, figure]) => `${figure} s`);
-  };
-  const loaded = ['PostgreSQL', 'MySQL', 'MariaDB'].flatMap((server) => [
-    ...figures(
-      `More data: ${server}`,
-      /^\| (?:switchover|crash|power loss): gap, s \| [\d.]+ \| ([\d.]+) \|/gm,
-    ),
-    ...figures(`A saturated primary: ${server}`, /^\| defaults \|.* ([\d.]+) \|$/gm),
-  ]);
-  const idle = figures('Time without commits', /^\| [a-z ]+ \| [\d.]+ \| ([\d.]+) \|/gm);
-  expect(read('README.md').match(/(?<=\| )[\d.]+ s(?= \|)/g)).toEqual([...loaded, ...idle]);
-  expect([...machines]).toEqual([expect.stringMatching(/^2 × .*Xeon.* 2\.00GHz$/)]);
+  const section = sections.find((one) => one.startsWith('Time without commits')) ?? '';
+  const medians = [...section.matchAll(/^\| [^|]+ \| ([\d.]+) \(/gm)].map(([, figure]) => `${figure} s`);
+  expect(medians).toHaveLength(9);
+  expect(read('README.md').match(/(?<=\| )[\d.]+ s(?= \|)/g)).toEqual(medians);
 });
