@@ -18,6 +18,9 @@ const lists = ['PostMasterFailoverProcesses', 'PostFailoverProcesses'] as const;
 /** The stand-in keeps to the real program's order, not to its pace: only the program that ORCHESTRATOR_BIN names is timed. */
 export const hasOrchestrator = (): boolean => (process.env['ORCHESTRATOR_BIN'] ?? '') !== '';
 
+export const orchestratorName = (): string =>
+  hasOrchestrator() ? 'the real Orchestrator' : 'the stand-in for Orchestrator';
+
 const isOpen = async (lab: Lab, number: number): Promise<boolean> =>
   (await lab.database(number).replication())['read_only'] === false;
 

@@ -2,9 +2,17 @@
 import { readdirSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { cached } from '../bed/cache.ts';
-import { type Image, mariadbImage, packageFiles, withPackage, withRepository } from '../bed/index.ts';
+import {
+  type Image,
+  mariadbImage,
+  mysqlServerImage,
+  packageFiles,
+  withPackage,
+  withRepository,
+} from '../bed/index.ts';
 import { top } from '../bed/paths.ts';
 import { must } from '../bed/run.ts';
+import { postgresqlPackages, type ServerName, small } from '../cluster/images.ts';
 import { forClusters } from '../image/baked.ts';
 import { buildOrchestratorDeb, orchestratorNeeds } from '../orchestrator/index.ts';
 import { makePackages, processor } from './packages.ts';
@@ -26,12 +34,19 @@ export const releasedDeb = async (commit: string): Promise<string> => {
   return join(folder, readdirSync(folder).find((name) => name.endsWith('.deb')) ?? '');
 };
 
-/** MariaDB and that release's agent, which installs Orchestrator from a repository. */
-export const releasedImage = async (commit: string): Promise<Image> => {
-  const server = await mariadbImage();
+/** That server and that release's agent. Beside MariaDB and MySQL, it installs Orchestrator from a repository. */
+export const releasedImage = async (
+  commit: string,
+  name: ServerName | 'postgresql' = 'mariadb',
+): Promise<Image> => {
+  if (name === 'postgresql') return withPackage(await postgresqlPackages(), await releasedDeb(commit));
+  const server = await (name === 'mysql' ? mysqlServerImage() : mariadbImage());
   const offered = [
     await buildOrchestratorDeb(),
     ...(await packageFiles(server, [...orchestratorNeeds, 'nftables'])),
   ];
-  return forClusters(await withRepository(await withPackage(server, await releasedDeb(commit)), offered));
+  const image = await withRepository(await withPackage(server, await releasedDeb(commit)), offered);
+  return name === 'mysql'
+    ? forClusters(image, { 'etc/hostkeel/conf.d/10-small.yaml': small })
+    : forClusters(image);
 };

@@ -1,22 +1,21 @@
 /** How long clients go without a commit when the primary is lost or moved, in this release and the one before. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Host, type Image, step, withPackage } from '../../bed/index.ts';
+import { type Host, type Image, step } from '../../bed/index.ts';
 import { faultsOf, startLoad } from '../../client/load.ts';
 import {
   agentYaml,
   type Cluster,
-  type ClusterOptions,
   formedCluster,
   postgresqlYaml,
   withoutOrchestrator,
 } from '../../cluster/cluster.ts';
-import { postgresqlPackages } from '../../cluster/images.ts';
 import { untilAnswered, untilConverged } from '../../cluster/look.ts';
 import { signalServer } from '../../cluster/server.ts';
 import { primaryHostOf, untilTopologyIs } from '../../cluster/standing.ts';
-import { releasedDeb, releasedImage } from '../../package/released.ts';
+import { releasedImage } from '../../package/released.ts';
+import { former } from '../former.ts';
 import { median } from '../measure.ts';
-import { hasOrchestrator } from '../orchestrator-alone.ts';
+import { orchestratorName } from '../orchestrator-alone.ts';
 import type { Budget, Options, Part, Result } from '../part.ts';
 import { spreadCells } from '../spread.ts';
 import { tableOf } from '../table.ts';
@@ -70,12 +69,9 @@ const gapOf = async (cluster: Cluster, move: Move, byAgents: boolean): Promise<n
   return seen.outageMs / 1_000;
 };
 
-const former = { name: '0.4.0', commit: 'f03c596' };
-
 interface Setup {
   readonly name: string;
-  readonly options: Pick<ClusterOptions, 'server'> & { readonly yaml: string };
-  readonly formerImage: () => Promise<Image>;
+  readonly options: { readonly server?: 'mysql' | 'postgresql'; readonly yaml: string };
   /** For each of `moves`, s. A killed PostgreSQL is held against Patroni. */
   readonly targets: readonly (number | undefined)[];
 }
@@ -84,19 +80,21 @@ const setups: readonly Setup[] = [
   {
     name: 'MariaDB',
     options: { yaml: withoutOrchestrator(agentYaml) },
-    formerImage: () => releasedImage(former.commit),
     targets: [0.5, 1.2, 4],
   },
   {
     name: 'MariaDB with Orchestrator',
     options: { yaml: agentYaml },
-    formerImage: () => releasedImage(former.commit),
+    targets: [0.5, 1.2, 4],
+  },
+  {
+    name: 'MySQL',
+    options: { yaml: withoutOrchestrator(agentYaml), server: 'mysql' },
     targets: [0.5, 1.2, 4],
   },
   {
     name: 'PostgreSQL',
     options: { yaml: postgresqlYaml, server: 'postgresql' },
-    formerImage: async () => withPackage(await postgresqlPackages(), await releasedDeb(former.commit)),
     targets: [1, undefined, 4],
   },
 ];
@@ -130,7 +128,7 @@ const measure = async ({ failovers }: Options): Promise<readonly Result[]> => {
   const budgets: Budget[] = [];
   for (const setup of setups) {
     const own = await gapsOf(setup, failovers);
-    const before = await gapsOf(setup, failovers, await setup.formerImage());
+    const before = await gapsOf(setup, failovers, await releasedImage(former.commit, setup.options.server));
     for (const [i, move] of moves.entries()) {
       const what = `${setup.name}, ${move.name}`;
       const allowed = setup.targets[i];
@@ -138,16 +136,15 @@ const measure = async ({ failovers }: Options): Promise<readonly Result[]> => {
       if (allowed !== undefined) budgets.push({ what, measured: median(own[i] ?? []), allowed, unit: 's' });
     }
   }
-  const orchestrator = hasOrchestrator() ? 'the real Orchestrator' : 'the stand-in for Orchestrator';
   const table = tableOf(['median (least to most), s', 'this release', former.name], rows);
-  return [{ text: `Runs of each: ${failovers}, with ${orchestrator}.\n\n${table}`, budgets }];
+  return [{ text: `Runs of each: ${failovers}, with ${orchestratorName()}.\n\n${table}`, budgets }];
 };
 
 export const gaps: Part = {
   name: 'gaps',
   title: 'Time without commits',
   about: `The longest time between two acknowledged inserts of three clients, in new clusters with their defaults. Three hosts share one machine. The
-emulated role store answers in ${storeMs.read} ms, and takes ${storeMs.write} ms for a write. A killed MariaDB is replaced, and a killed PostgreSQL is started again if that takes
+emulated role store answers in ${storeMs.read} ms, and takes ${storeMs.write} ms for a write. A killed MariaDB or MySQL is replaced, and a killed PostgreSQL is started again if that takes
 less than a second. In ${former.name}, Orchestrator goes first. [A trace](switchover.md#where-the-time-goes) shows where the time goes.`,
   here: measure,
 };

@@ -1,14 +1,17 @@
 /** The clusters that are measured at several sizes, and their disks. */
-import { type Host, withAgent } from '../../bed/index.ts';
+import { type Host, type Image, withAgent } from '../../bed/index.ts';
 import { agentYaml, type Cluster, layCluster, withoutOrchestrator } from '../../cluster/cluster.ts';
 import { dataPathOf } from '../../cluster/data-disks.ts';
 import { postgresqlPackages, type ServerName } from '../../cluster/images.ts';
 import { overviewOf } from '../../cluster/look.ts';
 import { signalServer } from '../../cluster/server.ts';
+import { releasedImage } from '../../package/released.ts';
+import { former } from '../former.ts';
+import { untilReady } from '../parts/gaps.ts';
 import { agents, type Manager } from '../postgresql/manager.ts';
 import { patroniShortest, withPatroni } from '../postgresql/patroni.ts';
 import { crash } from '../postgresql/round.ts';
-import { gp3 } from './results.ts';
+import { gp3, type Targets } from './results.ts';
 
 /** Of each host. MySQL and its agent alone take 800 MiB. */
 export const memoryMb = 1_536;
@@ -17,8 +20,11 @@ export interface Contender {
   readonly name: string;
   readonly title: string;
   readonly manager: Manager;
+  readonly targets?: Targets;
+  /** With the former release's agent. */
+  formerImage?(): Promise<Image>;
   /** Hosts that are off. */
-  lay(name: string): Promise<Cluster>;
+  lay(name: string, image?: Image): Promise<Cluster>;
   dataPath(host: Host): string;
   crash(primary: Host): Promise<unknown>;
   /** Whether it says that the loss of the primary would be survived. Patroni has no such forecast. */
@@ -36,12 +42,18 @@ const sized = `host: { memory: 1GiB }
 services: { mysql: { options: { settings: { innodb_buffer_pool_size: 128M } } } }
 `;
 
-const mysqlFamily = (server: ServerName, title: string): Contender => ({
+const mysqlFamily = (
+  server: ServerName,
+  title: string,
+  yaml = withoutOrchestrator(agentYaml),
+): Contender => ({
   ...ofAgents,
   name: server,
   title,
-  lay: async (name) => {
-    const cluster = await layCluster({ name, memoryMb, server, yaml: withoutOrchestrator(agentYaml) });
+  targets: { switchover: 1, crash: 2, 'power loss': 5 },
+  formerImage: () => releasedImage(former.commit, server),
+  lay: async (name, image) => {
+    const cluster = await layCluster({ name, memoryMb, server, yaml, ...(image && { image }) });
     for (const host of cluster.hosts) await host.writeFile('/etc/hostkeel/conf.d/10-small.yaml', sized);
     return cluster;
   },
@@ -50,12 +62,19 @@ const mysqlFamily = (server: ServerName, title: string): Contender => ({
 
 export const contenders: readonly Contender[] = [
   mysqlFamily('mariadb', 'MariaDB'),
+  {
+    ...mysqlFamily('mariadb', 'MariaDB with Orchestrator', agentYaml),
+    name: 'orchestrator',
+    manager: { ...agents, untilReady: (cluster) => untilReady(cluster, false) },
+  },
   mysqlFamily('mysql', 'MySQL'),
   {
     ...ofAgents,
     name: 'postgresql',
     title: 'PostgreSQL',
-    lay: (name) => layCluster({ name, memoryMb, server: 'postgresql' }),
+    targets: { switchover: 1.5, 'power loss': 5 },
+    formerImage: () => releasedImage(former.commit, 'postgresql'),
+    lay: (name, image) => layCluster({ name, memoryMb, server: 'postgresql', ...(image && { image }) }),
     crash,
   },
   {

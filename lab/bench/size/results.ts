@@ -7,6 +7,12 @@ import { tableOf } from '../table.ts';
 export const events = ['switchover', 'crash', 'partition', 'power loss'] as const;
 export type Event = (typeof events)[number];
 
+/** The events that are repeated at the largest size, and measured there with the former release. */
+export const compared = ['switchover', 'crash', 'power loss'] as const satisfies readonly Event[];
+
+/** The gaps that are allowed at the largest size, s. */
+export type Targets = { readonly [event in (typeof compared)[number]]?: number };
+
 export const gp3 = { bytesPerSecond: 125e6, iops: 3_000 } as const;
 
 /** Times are in seconds. */
@@ -26,6 +32,8 @@ export interface Recovery {
 /** Filled while the run goes on. */
 export interface AtSize {
   readonly gigabytes: number;
+  /** Absent: this one. */
+  readonly release?: string;
   readonly recoveries: Recovery[];
   readonly memoryMiB: number[];
   /** The machine's. */
@@ -36,7 +44,7 @@ export interface AtSize {
 }
 
 export interface Measured {
-  /** The smallest first. */
+  /** The smallest first, and the former release last. */
   readonly sizes: readonly AtSize[];
   /** What ended the run early. */
   readonly failure?: string;
@@ -79,6 +87,9 @@ const furtherRate = (size: AtSize, smallest: AtSize | undefined): number => {
   return more('copySeconds') > 0 ? more('bytes') / more('copySeconds') : Number.NaN;
 };
 
+export const titleOf = ({ gigabytes, release }: AtSize): string =>
+  `${gigabytes} GB${release === undefined ? '' : ` with ${release}`}`;
+
 const tableFor = (sizes: readonly AtSize[]): string => {
   const row = (title: string, digits: number, pick: (size: AtSize) => number | undefined) => [
     title,
@@ -107,39 +118,56 @@ const tableFor = (sizes: readonly AtSize[]): string => {
     row("the machine's highest load", 1, ({ loads }) => Math.max(...loads)),
   ];
   return tableOf(
-    ['', ...sizes.map(({ gigabytes }) => `${gigabytes} GB`)],
+    ['', ...sizes.map(titleOf)],
     rows.filter(([, ...cells]) => cells.some((cell) => cell !== '–')),
   );
 };
 
-/** The largest size against the smallest. What one of them lacks has no budget. */
-const budgetsFor = (sizes: readonly AtSize[]): readonly Budget[] => {
+/** The largest size against the smallest. */
+const ratiosFor = (sizes: readonly AtSize[]): readonly Budget[] => {
   const small = sizes[0];
   const large = sizes.at(-1);
   if (small === undefined || large === undefined || small === large) return [];
-  return (['gap', 'survived'] as const)
-    .flatMap((time) =>
-      events.map((event) => ({
-        what: `${event}: ${times[time]}, ${large.gigabytes} GB against ${small.gigabytes}`,
-        measured: medianOf(large, event, time) / medianOf(small, event, time),
-        allowed: 1.5,
-        unit: '×',
-      })),
-    )
-    .filter(({ measured }) => !Number.isNaN(measured));
+  return (['gap', 'survived'] as const).flatMap((time) =>
+    events.map((event) => ({
+      what: `${event}: ${times[time]}, ${large.gigabytes} GB against ${small.gigabytes}`,
+      measured: medianOf(large, event, time) / medianOf(small, event, time),
+      allowed: 1.5,
+      unit: '×',
+    })),
+  );
+};
+
+const gapsFor = (size: AtSize, targets: Targets): readonly Budget[] =>
+  compared.flatMap((event) => {
+    const allowed = targets[event];
+    const what = `${event}: gap, ${titleOf(size)}`;
+    return allowed === undefined
+      ? []
+      : [{ what, measured: medianOf(size, event, 'gap'), allowed, unit: 's' }];
+  });
+
+/** What was not measured has no budget. */
+const budgetsFor = ({ sizes }: Measured, targets: Targets): readonly Budget[] => {
+  const own = sizes.filter(({ release }) => release === undefined);
+  return [...own.slice(-1).flatMap((size) => gapsFor(size, targets)), ...ratiosFor(own)].filter(
+    ({ measured }) => !Number.isNaN(measured),
+  );
 };
 
 const faultsFor = ({ sizes, failure }: Measured): string =>
   [
-    ...sizes.flatMap(({ gigabytes, recoveries }) =>
-      recoveries.flatMap(({ event, faults }) => faults.map((fault) => `${gigabytes} GB, ${event}: ${fault}`)),
+    ...sizes.flatMap((size) =>
+      size.recoveries.flatMap(({ event, faults }) =>
+        faults.map((fault) => `${titleOf(size)}, ${event}: ${fault}`),
+      ),
     ),
     ...(failure === undefined ? [] : [`The run ended early: ${failure.split('\n')[0]?.slice(0, 300)}`]),
   ]
     .map((fault) => `**${fault}.**`)
     .join(' ') || 'No acknowledged row was lost, and no two servers took writes at once.';
 
-export const resultOf = (measured: Measured, runs: number): Result => ({
-  text: `Runs of each event: ${runs}. ${faultsFor(measured)}\n\n${tableFor(measured.sizes)}`,
-  budgets: budgetsFor(measured.sizes),
+export const resultOf = (measured: Measured, runs: number, targets: Targets = {}): Result => ({
+  text: `Runs of each switchover, crash and power loss at the largest size: ${runs}. ${faultsFor(measured)}\n\n${tableFor(measured.sizes)}`,
+  budgets: budgetsFor(measured, targets),
 });

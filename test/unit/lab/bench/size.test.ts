@@ -30,6 +30,16 @@ describe('the budgets', () => {
     ]);
   });
 
+  it("hold this release's largest size against the targets, and not the former release's", () => {
+    const sizes = [at(0.5, crash(1)), at(5, crash(3)), { ...at(5, crash(8)), release: '0.4.0' }];
+    const { budgets, text } = resultOf({ sizes }, 1, { crash: 2, switchover: 1 });
+    expect(budgets.slice(0, 2).map(({ what, measured, allowed }) => [what, measured, allowed])).toEqual([
+      ['crash: gap, 5 GB', 3, 2],
+      ['crash: gap, 5 GB against 0.5', 3, 1.5],
+    ]);
+    expect(text).toContain('| 0.5 GB | 5 GB | 5 GB with 0.4.0 |');
+  });
+
   it('are absent for one size', () => {
     expect(resultOf({ sizes: [at(5, crash(1))] }, 1).budgets).toEqual([]);
   });
