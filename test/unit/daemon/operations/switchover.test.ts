@@ -13,8 +13,10 @@ import { recovery } from '../../../support/builders/role.ts';
 import { place, plan, type SwitchoverCase, switchoverInput } from '../../../support/builders/switchover.ts';
 import { FakeClock } from '../../../support/fakes/clock.ts';
 
-const setUp = (found: Partial<Answers> = {}) => {
+/** `catchesUpMs`: for how long the target has more than a moment's backlog. */
+const setUp = (found: Partial<Answers> = {}, catchesUpMs = 0) => {
   const clock = new FakeClock();
+  const caughtUpAt = clock.now().mono + catchesUpMs;
   const wakeups = new Wakeups(clock);
   const asked: SwitchoverPlan[] = [];
   const said: string[] = [];
@@ -50,7 +52,13 @@ const setUp = (found: Partial<Answers> = {}) => {
   const inquirer = new Inquirer({ clock, wakeups, agent });
   const switchover = new Switchover({
     inquirer: {
-      ask: async () => ({ complete: true, blockers: [], behind: false, ...found }),
+      ask: async () => ({
+        complete: true,
+        blockers: [],
+        behind: false,
+        ...(clock.now().mono < caughtUpAt && { catchesUp: true }),
+        ...found,
+      }),
       checkpoint: () => checkpoint.promise,
       closeSessions: async () => void closedAfter.push(asked.length),
       during: (plan, takeover) => inquirer.during(plan, takeover),
@@ -88,6 +96,17 @@ describe('a switchover to a replica with a backlog', () => {
     leaving.world.given = { self: 'i-1' };
     await leaving.switchover.start(undefined, { ...ranks.urgent, onlyFromHere: true });
     expect([forced.asked.length, leaving.asked.length]).toEqual([1, 1]);
+  });
+
+  it.each([
+    ['once that is nearly applied', 1_500, false, 1_500],
+    ['after 5 s, if it is short and does not shrink', 60_000, false, 5_000],
+    ['at once, if it is forced', 60_000, true, 0],
+  ])('stops the writes %s', async (_, catchesUpMs, force, waitedMs) => {
+    const { switchover, asked, clock } = setUp({}, catchesUpMs);
+    const from = clock.now().mono;
+    await switchover.ask(undefined, true, force);
+    expect([asked.length, clock.now().mono - from]).toEqual([1, waitedMs]);
   });
 });
 
