@@ -30,7 +30,7 @@ import { StoreProbe } from './store-probe.ts';
 import { UnitStatusReader } from './units.ts';
 import { type ViewDeps, viewOf } from './view.ts';
 
-export interface OverviewReaderDeps extends Pick<ViewDeps, 'configured'> {
+export interface OverviewReaderDeps extends Pick<ViewDeps, 'configured' | 'proofs'> {
   readonly clock: Clock;
   readonly board: Pick<StatusBoard, 'latest' | 'refused' | 'failure' | 'doing' | 'unfenced'>;
   readonly agent: Pick<RunningAgent, 'config' | 'facts' | 'assembled'>;
@@ -115,6 +115,7 @@ export class OverviewReader {
         ...(unfenced === undefined ? {} : { unfenced }),
         ...(refused === undefined ? {} : { refused }),
       },
+      sinceRenewalMs: clock.now().mono - this.#deps.proofs.last,
       records: this.#deps.state?.now().services ?? {},
       profiles: Object.fromEntries(
         Object.entries(agent.config.services).map(([name, s]) => [name, s.profile]),

@@ -38,6 +38,8 @@ export interface OverviewInput {
   readonly configured?: readonly Pick<AgentConfig['services'][string], 'profile' | 'options'>[];
   /** Each peer's last status, however old, so that an unreachable host keeps its name and its services. */
   readonly remembered: ReadonlyMap<string, PeerStatus>;
+  /** The time since a primary last asked this host to renew its lease, ms. */
+  readonly sinceRenewalMs?: number | undefined;
   /** This host's services that need no cluster. `alone`: it has no others, and no peers. */
   readonly here?: Omit<ServicesInput, 'stages' | 'verdicts'> & { readonly alone: boolean };
   /** What services have left on this host, as of now. */

@@ -10,6 +10,13 @@ const fencedMs = 10_000;
 /** A failover that takes longer is held up by something, ms. */
 const usualMs = 60_000;
 
+/** A keeper that stands in for its agent asks for a renewal within this time, also on a busy host; ms. */
+const renewalMs = 1_500;
+
+/** Whether a primary whose agent does not answer still asks for renewals, as it does through a stall or a restart of that agent. */
+export const isStillRenewed = ({ sinceRenewalMs = renewalMs }: OverviewInput): boolean =>
+  sinceRenewalMs < renewalMs;
+
 const outageMsOf = ({ facts }: OverviewInput): number | undefined => {
   const outage = facts.election?.outage;
   return outage && facts.at.mono - outage.since;

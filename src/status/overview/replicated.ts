@@ -17,7 +17,7 @@ import { type DurabilityEvaluation, evaluateClusterDurability } from './durabili
 import { remarksOf } from './durability-remarks.ts';
 import { equipmentProblems, settingWarnings } from './equipment.ts';
 import type { ClusterEvaluation, Host, OverviewInput } from './input.ts';
-import { replacingText, silenceText } from './lost-primary.ts';
+import { isStillRenewed, replacingText, silenceText } from './lost-primary.ts';
 import { pendingSwitchoverText } from './pending-switchover.ts';
 import { evaluatePremises, type PremisesEvaluation } from './premises.ts';
 import { asReader } from './readers.ts';
@@ -57,6 +57,10 @@ const withoutWrites = (
   const reachable = servers.filter(({ host }) => host.status !== undefined).length;
   if (status === undefined && reachable < quorumOf(voters)) {
     const sentence = `This host reaches only ${reachable} of ${voters} agents (no quorum), and not the primary ${name}: it cannot determine whether any server takes writes.`;
+    return { serves: undefined, sentence, problems: [] };
+  }
+  if (status === undefined && isStillRenewed(input)) {
+    const sentence = `The agent of the primary ${name} does not answer, but its lease is still being renewed, so its server may well take writes.`;
     return { serves: undefined, sentence, problems: [] };
   }
   const why =

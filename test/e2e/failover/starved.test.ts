@@ -12,7 +12,7 @@ import {
   withoutOrchestrator,
 } from '../../../lab/cluster/cluster.ts';
 import { updatablePostgresqlImage } from '../../../lab/cluster/images.ts';
-import { untilConverged } from '../../../lab/cluster/look.ts';
+import { overviewOf, untilConverged } from '../../../lab/cluster/look.ts';
 import { unitOf } from '../../../lab/cluster/server.ts';
 import { cluster, shareCluster } from '../../../lab/cluster/shared.ts';
 import { primaryHostOf } from '../../../lab/cluster/standing.ts';
@@ -122,7 +122,12 @@ describe.each(['mariadb', 'postgresql'] as const)('%s', (server) => {
     const calm = await keepBusy(primary, 40);
     onTestFinished(calm);
     await primary.run(['kill', '-STOP', pid]);
-    await load.untilAcknowledged(Date.now() + 6_000, [primary], 20_000);
+    const onlooker = cluster.hosts.find((host) => host !== primary) as Host;
+    const [said] = await Promise.all([
+      overviewOf(onlooker),
+      load.untilAcknowledged(Date.now() + 6_000, [primary], 20_000),
+    ]);
+    expect(said?.sentence).not.toContain('No server');
     await primary.run(['kill', '-CONT', pid]);
     await load.untilAcknowledged(Date.now() + 4_000, [primary], 20_000);
     expect(await agent()).toBe(pid);

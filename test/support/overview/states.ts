@@ -39,6 +39,7 @@ export interface State {
   readonly facts?: Partial<Facts>;
   readonly details?: Partial<OwnDetails>;
   readonly profiles?: OverviewInput['profiles'];
+  readonly sinceRenewalMs?: number;
 }
 
 const reportIn = (isPrimary: boolean, inForce: Durability, forced: Forced['durability']): JsonObject => {
@@ -135,6 +136,7 @@ export const inputIn = (state: State = {}): OverviewInput => {
     }),
     own,
     details: { stages: [], verdicts: [], ...state.details },
+    sinceRenewalMs: state.sinceRenewalMs,
     profiles,
     database: replicatedIn(
       Object.fromEntries(Object.entries(profiles).map(([name, profile]) => [name, { profile, options: {} }])),
@@ -309,7 +311,8 @@ export const states = {
     details: { failure: 'cannot write /var/lib/hostkeel/state.json: no space left on device' },
   },
   'dead-agent': { hosts: { 'i-3': 'silent' } },
-  'dead-agent-of-primary': { self: 'i-2', hosts: { 'i-1': 'silent' } },
+  'dead-agent-of-primary': { self: 'i-2', hosts: { 'i-1': 'silent' }, sinceRenewalMs: 2_000 },
+  'stalled-agent-of-primary': { self: 'i-2', hosts: { 'i-1': 'silent' }, sinceRenewalMs: 800 },
   'primary-down': { self: 'i-2', hosts: { 'i-1': serverDown, 'i-2': stopped, 'i-3': stopped } },
   'role-store-silent': {
     facts: { roles: unknown('SSM did not answer within 5 s', known(recordIn(), by.now)) },

@@ -3,6 +3,7 @@ import { peerRoutes } from '../../../../src/daemon/http/peer-routes.ts';
 import { aboutOf } from '../../../../src/daemon/status/health-summary.ts';
 import { OverviewReader } from '../../../../src/daemon/status/overview.ts';
 import { StatusBoard } from '../../../../src/engine/cycle/snapshot.ts';
+import { RenewalsGranted } from '../../../../src/failover/lease/renewals-granted.ts';
 import type { Facts } from '../../../../src/model/facts.ts';
 import type { PeerAnswer } from '../../../../src/model/peer.ts';
 import { awaitedStage } from '../../../../src/model/plan.ts';
@@ -35,6 +36,7 @@ const setUp = (answer: (id: string) => Promise<PeerAnswer>, state: State = {}) =
     clock,
     board,
     agent,
+    proofs: new RenewalsGranted(0),
     peers: () => ({
       ask: (peers, _key, question) => {
         questions.push(question);
