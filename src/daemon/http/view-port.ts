@@ -25,6 +25,8 @@ export interface PeerKey extends CopyKey {
 /** What an agent knows of its own host. `agent once` provides it too. */
 export interface OwnView {
   snapshot(): Snapshot | undefined;
+  /** Of the roles' last pass, which the last cycle may be seconds behind. */
+  readonly newestFacts?: () => Facts | undefined;
   /** Why the newest configuration was refused, if it was. */
   refused(): string | undefined;
   /** How this host differed from its image when it started. */
@@ -68,8 +70,6 @@ export interface OwnView {
 
 /** What the listeners ask of the daemon. */
 export interface View extends OwnView {
-  /** Of the roles' last pass, which the last cycle may be seconds behind. */
-  readonly newestFacts?: () => Facts | undefined;
   /** Queries the peers and builds the overview of the cluster. */
   overview(): Promise<OverviewReport>;
   names(): HostNames;
