@@ -2,10 +2,11 @@
  * Brings a read-only successor to where it has every acknowledged commit (the successor rule in docs/internals/protocol.md).
  * Pure.
  */
+import { nameOfVoter } from '../../cluster/members/digest.ts';
 import { clusterStatuses, lastActivated } from '../../cluster/record/epochs.ts';
 import type { RoleRecord } from '../../model/roles.ts';
 import { drainOf } from '../lossless/drain.ts';
-import { evidenceOf, untilProved } from '../lossless/handover.ts';
+import { type Evidence, evidenceOf, untilProved } from '../lossless/handover.ts';
 import { serverReport } from '../role/server-report.ts';
 import { type RoleDecision, type RoleInput, wait } from '../role/types.ts';
 import { unapplied } from './claimant.ts';
@@ -24,6 +25,30 @@ const untilRead = (input: RoleInput, record: RoleRecord): RoleDecision | undefin
 };
 
 /**
+ * A primary whose commits wait gives no copy. So a former primary that has to acknowledge them takes its copy before the claim, from a
+ * witness (the rejoin rule). No proof needs that if it is outside the in-sync set.
+ */
+const untilRepaired = (
+  input: RoleInput,
+  { opened, replicas }: Evidence,
+  whatFor: string,
+): RoleDecision | undefined => {
+  const { outage } = input.election ?? {};
+  if (opened.lossless === undefined || outage?.epoch !== opened.epoch || outage.cause === 'closed')
+    return undefined;
+  const others = replicas.filter(({ voter }) => voter.instance !== input.self.instance);
+  const repairing = others.filter(({ mayNeedCopy }) => mayNeedCopy).map(({ voter }) => nameOfVoter(voter));
+  const able = others.filter(({ mayNeedCopy, readOnly }) => !mayNeedCopy && readOnly === true);
+  return repairing.length > 0 && able.length < opened.lossless.acks
+    ? wait(
+        'the former primary has repaired itself',
+        repairing,
+        `${whatFor}, and no commit would be acknowledged before that`,
+      )
+    : undefined;
+};
+
+/**
  * The next step, or undefined when nothing is left to do. The server's own relay log comes first, unless it is already
  * receiving from the server that has more. `claimed`: its epoch, once it has one.
  */
@@ -35,7 +60,11 @@ export const unproved = (
 ): RoleDecision | undefined => {
   const { local } = input;
   if (local.open) return undefined;
-  const step = untilRead(input, record) ?? untilProved(input, evidenceOf(input, record, claimed), whatFor);
+  const evidence = evidenceOf(input, record, claimed);
+  const step =
+    untilRead(input, record) ??
+    untilProved(input, evidence, whatFor) ??
+    (evidence !== undefined && claimed === undefined ? untilRepaired(input, evidence, whatFor) : undefined);
   if (step?.kind === 'fetch' && local.receives === true && local.source === step.from.address) return step;
   return drainOf(input, record)?.next ?? unapplied(input, whatFor) ?? step;
 };

@@ -27,6 +27,7 @@ export interface VoterReport extends SetKeeper {
   readonly durability?: DurabilityReport | undefined;
   /** It is an old primary that repairs itself. */
   readonly rejoins?: boolean | undefined;
+  readonly mayNeedCopy?: boolean | undefined;
   /** It is outside the in-sync set: no successor waits for it. */
   readonly isOut?: boolean;
   /** It no longer reports. `durability` has its last report as a drained witness. */

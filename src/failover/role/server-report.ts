@@ -87,6 +87,9 @@ export const serverReport = declareReport('A replicated database server', {
   restoring: field.text('for people: how far the restore with which the cluster begins has come'),
   rebuilds: field.flag('it is about to get new data, or is getting it'),
   rejoins: field.flag('it is a former primary that repairs itself, and needs no operator'),
+  mayNeedCopy: field.flag(
+    'it is a former primary that may have to repair itself with a copy before it can acknowledge',
+  ),
   nearlyFull: field.flag('on a replica: under 5 % of its disk is free'),
   tlsUnset: field.flag('it has no TLS, and its configuration makes no choice'),
   hasSource: field.flag('its configuration has the option `source`'),

@@ -29,6 +29,8 @@ describe.each([
     const { epoch } = await topEpoch(aws);
     const isWitness = async () => JSON.parse(await witness()).notes['mysql.witness']?.epoch === epoch;
     await until('the replica has caught up', isWitness, witness);
+    const isOut = async () => JSON.parse(await witness()).notes['mysql.in-sync']?.out?.length === 1;
+    await until('the old primary is outside the in-sync set', isOut, witness);
     await load.untilAcknowledged(Date.now() + 1_000, [second]);
     // The pause keeps the repair from ending before the second loss, however slow this test is.
     await before.run(['agent', 'pause', '--reason', 'until the second loss']);

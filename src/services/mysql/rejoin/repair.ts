@@ -16,7 +16,9 @@ import type { RebuildView, Repair } from '../../../model/rebuild.ts';
 import type { Published } from '../../../model/report.ts';
 import { effectOf, pauseInForce } from '../../../model/state.ts';
 import type { Objection } from '../../../model/switchover.ts';
+import { isStarting } from '../../../model/units.ts';
 import { brokenBefore } from '../../common/premises/note.ts';
+import { isUnattached } from '../../common/replication/notes.ts';
 import { otherReplicas, reportedBy } from '../../common/replication/rebuild-scope.ts';
 import type { RebuildContext } from '../datadir/rebuild-context.ts';
 import { rebuildProgress } from '../datadir/rebuild-progress.ts';
@@ -120,6 +122,17 @@ export const repairObjections = (input: Input, context: RebuildContext): readonl
   return [{ because, remedy: 'see what they are: agent explain' }];
 };
 
+/** Whether this former primary has yet to learn whether it has errant transactions. A server that cannot start never will. */
+const isUncompared = (input: Input, facts: Facts, observed: Observed): boolean => {
+  const context = roleContextOf(input, facts, observed);
+  if (typeof context !== 'string') {
+    const returned = returnedOf(context);
+    return returned?.unacknowledged === true && returned.errant === undefined;
+  }
+  const unit = lastKnown(observed.unit)?.value;
+  return isStarting(unit) || (observed.crash !== undefined && unit?.active !== 'failed');
+};
+
 /** Publishes that this old primary is repairing itself, and needs no operator. */
 export const publishRejoin = (input: Input, facts: Facts, observed: Observed): Published => {
   const { rebuild: order, state } = facts;
@@ -128,7 +141,7 @@ export const publishRejoin = (input: Input, facts: Facts, observed: Observed): P
   const { going } = rebuildProgress(input, facts, observed);
   const isGoing = rebuildNote(input.service).read(state).repairs && going !== undefined;
   const isSeen = repairSeen(input, facts, observed).repair !== undefined;
-  return isBegun || isSeen || isRollingBack(input, facts, observed) || (isGoing && !going.broken)
-    ? serverReport.write({ rejoins: true })
-    : {};
+  const rejoins = isBegun || isSeen || isRollingBack(input, facts, observed) || (isGoing && !going.broken);
+  const mayNeedCopy = isUnattached(facts, input.service) && (rejoins || isUncompared(input, facts, observed));
+  return serverReport.write({ ...(rejoins && { rejoins }), ...(mayNeedCopy && { mayNeedCopy }) });
 };

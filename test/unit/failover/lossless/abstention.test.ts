@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { unproved } from '../../../../src/failover/claim/proved.ts';
 import { moveOf } from '../../../../src/failover/election/move.ts';
+import type { JsonObject } from '../../../../src/model/json.ts';
 import type { PeerAnswer } from '../../../../src/model/peer.ts';
 import {
   drained,
@@ -10,6 +11,7 @@ import {
   losslessCase,
   report,
   told,
+  witness,
 } from '../../../support/builders/lossless.ts';
 import { writerEntry } from '../../../support/builders/mysql.ts';
 import { arbiter, recovery } from '../../../support/builders/role.ts';
@@ -44,6 +46,49 @@ describe('beside a former primary that abstains, a successor', () => {
     const knowing = (acknowledged: number) => [told('i-3', 'a', abstains, {}, { acknowledged })];
     expect(step({ record, peers: knowing(1) }, 2)).toMatchObject({ kind: 'wait', for: ['i-3 (10.0.0.3)'] });
     expect(step({ record, peers: knowing(2) }, 2)).toBeUndefined();
+  });
+});
+
+describe('beside a former primary that is outside the in-sync set, a successor', () => {
+  const out = ['i-3'];
+  const inSync = {
+    set: {
+      epoch: 1,
+      number: 3,
+      voters: 1,
+      needs: '',
+      muted: out,
+      unconfirmed: [],
+      leaving: [],
+      standIns: [],
+      out,
+    },
+  };
+  const outage = { epoch: 1, since: 0, cause: 'silent', causeSince: 0, votedAt: 0 } as const;
+  const beside = (published: JsonObject, claimed?: number) =>
+    step(
+      {
+        peers: [told('i-3', 'a,x', abstains, { inSync, ...published }, { acknowledged: claimed ?? 1 })],
+        record: { writers: claimed ? [firstEpoch, writerEntry(claimed, 'i-2')] : [firstEpoch] },
+        input: {
+          ...named,
+          election: { elects: 'first', hasSeenPrimary: true, outage },
+          durability: { option: 'lossless', report: witness('a'), released: [], inSync },
+        },
+      },
+      claimed,
+    );
+
+  it('is proved by its own report', () => {
+    expect(beside({})).toBeUndefined();
+  });
+
+  it('claims only once that server needs no copy, which a primary without a replica could not give', () => {
+    expect(beside({ mayNeedCopy: true })).toMatchObject({ kind: 'wait', for: ['i-3 (10.0.0.3)'] });
+  });
+
+  it('goes on if it has claimed already', () => {
+    expect(beside({ mayNeedCopy: true }, 2)).toBeUndefined();
   });
 });
 

@@ -3,7 +3,8 @@ import { describe, expect, it } from 'vitest';
 import { serverReport } from '../../../../../src/failover/role/server-report.ts';
 import type { Facts } from '../../../../../src/model/facts.ts';
 import type { JsonObject } from '../../../../../src/model/json.ts';
-import { unknown } from '../../../../../src/model/reading.ts';
+import { known, lastKnown, unknown } from '../../../../../src/model/reading.ts';
+import type { ActiveState, UnitState } from '../../../../../src/model/units.ts';
 import { rebuild } from '../../../../../src/services/mysql/datadir/rebuild.ts';
 import { mysqlProfile } from '../../../../../src/services/mysql/index.ts';
 import type { Observed } from '../../../../../src/services/mysql/observed.ts';
@@ -84,6 +85,22 @@ describe('an old primary with errant transactions', () => {
   it('saves what the remaining replica lacks', () => {
     const wants = errantStages(input, lost(), alone()).flatMap((stage) => stage.wants);
     expect(stepOf(wants, 'save')).toMatchObject({ argv: expect.arrayContaining([savedFile, '3']) });
+  });
+
+  it('holds the failover from its start until it is seen to need no copy', () => {
+    const holds = (facts: Facts, observed: Observed) =>
+      serverReport.decode(mysqlProfile.publish(input, observed, facts)).mayNeedCopy;
+    const stopped = (active: ActiveState): Observed => {
+      const observed = alone();
+      const unit = { ...(lastKnown(observed.unit)?.value as UnitState), active, sub: '' };
+      return { ...observed, server: unknown('no socket'), unit: known(unit, by.now) };
+    };
+    expect(holds(lost(), stopped('activating'))).toBe(true);
+    expect(holds(lost({ ballot: {} }), alone())).toBe(true);
+    expect(holds(lost(), alone())).toBe(true);
+    expect(holds(lost(), alone(oldPrimary({ executed: '0-2-9' })))).toBe(false);
+    expect(holds(lost(), stopped('failed'))).toBe(false);
+    expect(holds(lost({ notes: {} }), stopped('activating'))).toBe(false);
   });
 
   it('gets its copy from that replica, and keeps its old data', () => {
