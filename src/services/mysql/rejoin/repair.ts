@@ -122,15 +122,18 @@ export const repairObjections = (input: Input, context: RebuildContext): readonl
   return [{ because, remedy: 'see what they are: agent explain' }];
 };
 
-/** Whether this former primary has yet to learn whether it has errant transactions. A server that cannot start never will. */
-const isUncompared = (input: Input, facts: Facts, observed: Observed): boolean => {
+/** Whether a former primary has errant transactions, may have some, or is getting its copy. A server that cannot start gets none. */
+const mayNeedCopy = (input: Input, facts: Facts, observed: Observed, rejoins: boolean): boolean => {
+  if (!isUnattached(facts, input.service)) return false;
   const context = roleContextOf(input, facts, observed);
   if (typeof context !== 'string') {
     const returned = returnedOf(context);
-    return returned?.unacknowledged === true && returned.errant === undefined;
+    return (
+      returned?.unacknowledged === true && (returned.errant === undefined || repairOf(context) !== undefined)
+    );
   }
   const unit = lastKnown(observed.unit)?.value;
-  return isStarting(unit) || (observed.crash !== undefined && unit?.active !== 'failed');
+  return rejoins || isStarting(unit) || (observed.crash !== undefined && unit?.active !== 'failed');
 };
 
 /** Publishes that this old primary is repairing itself, and needs no operator. */
@@ -142,6 +145,8 @@ export const publishRejoin = (input: Input, facts: Facts, observed: Observed): P
   const isGoing = rebuildNote(input.service).read(state).repairs && going !== undefined;
   const isSeen = repairSeen(input, facts, observed).repair !== undefined;
   const rejoins = isBegun || isSeen || isRollingBack(input, facts, observed) || (isGoing && !going.broken);
-  const mayNeedCopy = isUnattached(facts, input.service) && (rejoins || isUncompared(input, facts, observed));
-  return serverReport.write({ ...(rejoins && { rejoins }), ...(mayNeedCopy && { mayNeedCopy }) });
+  return serverReport.write({
+    ...(rejoins && { rejoins }),
+    ...(mayNeedCopy(input, facts, observed, rejoins) && { mayNeedCopy: true }),
+  });
 };

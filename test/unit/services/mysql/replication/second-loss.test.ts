@@ -99,6 +99,7 @@ describe('an old primary with errant transactions', () => {
     expect(holds(lost({ ballot: {} }), alone())).toBe(true);
     expect(holds(lost(), alone())).toBe(true);
     expect(holds(lost(), alone(oldPrimary({ executed: '0-2-9' })))).toBe(false);
+    expect(holds(lost({ facts: going }), alone(oldPrimary({ executed: '0-1-20,0-2-9' })))).toBe(false);
     expect(holds(lost(), stopped('failed'))).toBe(false);
     expect(holds(lost({ notes: {} }), stopped('activating'))).toBe(false);
   });
