@@ -110,10 +110,18 @@ const isDue = (
 
 const outageOf = (before: Outage | undefined, seen: Seen, cause: OutageCause, lastPassAt: number): Outage => {
   const { input, top, isOwn, own } = seen;
-  const last = before?.epoch === top.epoch ? before : undefined;
+  // A primary whose keeper has renewed the lease since was not lost.
+  const wasKept =
+    before?.cause === 'silent' &&
+    before.causeSince === before.since &&
+    before.votedAt === undefined &&
+    input.askedAt > before.since;
+  const last = before?.epoch === top.epoch && !wasKept ? before : undefined;
   // An agent is unreachable since its last sign of life, not since the pass that timed out on it.
   const began =
-    cause === 'silent' ? Math.min(input.at.mono, Math.max(input.askedAt, lastPassAt)) : input.at.mono;
+    cause === 'silent'
+      ? Math.min(input.at.mono, Math.max(input.askedAt, wasKept ? 0 : lastPassAt))
+      : input.at.mono;
   // A primary stays read-only until a replica has the data.
   const isEmpty = cause === 'closed' && !isOwn && own.blank !== false;
   const causeSince = last?.cause === cause && !isEmpty ? last.causeSince : began;

@@ -241,3 +241,20 @@ describe('where the agents go first, Orchestrator', () => {
     expect(isSkipped(lost, recordOf(), { elects: 'backstop' })).toBe(false);
   });
 });
+
+it('an outage begins with the last renewal of the lease, if a keeper has stood in for the agent', () => {
+  let tracked: Tracked | undefined;
+  for (let second = 0; second <= 20; second += 1) {
+    const at = { wall: by.now.wall + second * 1_000, mono: second * 1_000 };
+    tracked = trackElection(tracked, {
+      at,
+      self: 'i-2',
+      service: 'mysql',
+      own: replica,
+      peers: [second === 0 ? telling({ readOnly: false }) : by.silent('i-1')],
+      roles: known(recordOf(), at),
+      askedAt: Math.min(at.mono, 12_000),
+    });
+  }
+  expect(tracked?.election.outage).toMatchObject({ since: 12_000, votedAt: 15_000 });
+});
