@@ -11,6 +11,7 @@ import { cancelledWarning } from '../../common/replication/cancelled-commits.ts'
 import type { RecordedRole } from '../../common/replication/recorded-role.ts';
 import type { Observed, SemiSyncState, ServerState } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
+import { lostAckNote } from './desired/lost-ack.ts';
 import { isStalled } from './durability.ts';
 
 type Input = ProfileInput<MysqlOptions>;
@@ -91,7 +92,7 @@ const withUnacknowledged = (verdict: CheckVerdict, { unacknowledged }: SemiSyncS
 export const durabilityVerdict = (
   input: Input,
   base: BaseFacts,
-  { server, dialect }: Observed,
+  { server, dialect, unit }: Observed,
   role: RecordedRole,
 ): CheckVerdict => {
   const say = expecting('commits as configured');
@@ -107,7 +108,10 @@ export const durabilityVerdict = (
       : ofLossless(server.value, reports, lossless.acks);
   const { semiSync } = server.value;
   if (semiSync === undefined) return verdict;
-  const isKilling = lossless !== undefined && dialect === 'mariadb' && semiSync.unacknowledged > 0;
+  // The agent itself ends the wait of a commit whose acknowledgement was lost.
+  const { start, total = 0 } = lostAckNote(input.service).read(base.state);
+  const own = start === lastKnown(unit)?.value.invocation ? total : 0;
+  const isKilling = lossless !== undefined && dialect === 'mariadb' && semiSync.unacknowledged > own;
   const what = `since its start the primary has answered ${semiSync.unacknowledged} commits without a replica, as it does after KILL QUERY`;
   return { ...withUnacknowledged(verdict, semiSync), ...(isKilling && cancelledWarning(what)) };
 };

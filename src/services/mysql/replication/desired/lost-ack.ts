@@ -63,6 +63,7 @@ export const lostAckNote = declareNote(
     start: field.text("systemd's id of the server's start"),
     mono: field.number('when the last was made, ms since boot'),
     attempts: field.number('how many were made during this wait'),
+    total: field.number('how many were made since that start'),
   },
 );
 
@@ -84,13 +85,18 @@ export const lostAckWants = (context: RoleContext): readonly Want[] => {
   const waitedMs = (semiSync?.waitingSeconds ?? 0) * 1_000;
   if (semiSync?.waitsForever !== true || waitedMs < firstMs || holders(context) < semiSync.acks) return [];
   const noted = lostAckNote(input.service);
-  const { start, mono, attempts = 0 } = noted.read(facts.state);
+  const { start, mono, attempts = 0, total = 0 } = noted.read(facts.state);
   const sinceMs = start === present.start && mono !== undefined ? facts.at.mono - mono : waitedMs;
   // Attempts count only if they were made during this wait.
   const made = sinceMs < waitedMs ? attempts : 0;
   if (sinceMs < doublingMs({ firstMs, capMs: Number.POSITIVE_INFINITY }, made + 1)) return [];
   const because = `a commit that already reached the replicas has waited for ${semiSync.waitingSeconds} s: its acknowledgement was lost`;
-  const notes = noted.write({ start: present.start, mono: facts.at.mono, attempts: made + 1 });
+  const notes = noted.write({
+    start: present.start,
+    mono: facts.at.mono,
+    attempts: made + 1,
+    total: start === present.start ? total + 1 : 1,
+  });
   return [
     note(stage, 'lost-ack', { notes }, because),
     {

@@ -1,5 +1,6 @@
 /** The check `durability` of a primary, from its server and its replicas' reports; and why replication stands still. */
 import { describe, expect, it } from 'vitest';
+import { lastKnown } from '../../../../../src/model/reading.ts';
 import type { ReplicationState } from '../../../../../src/services/mysql/observed.ts';
 import { haltOf } from '../../../../../src/services/mysql/replication/desired/broken.ts';
 import * as by from '../../../../support/builders/mysql.ts';
@@ -45,6 +46,15 @@ describe('the check of a lossless primary', () => {
       found: expect.stringContaining('unacknowledged commits since its start: 3'),
       measure: { name: 'unacknowledged_commits', value: 3 },
     });
+  });
+
+  it('blames clients only for commits that the agent has not freed itself since that start', () => {
+    const start = lastKnown(by.observed('i-1').unit)?.value.invocation ?? '';
+    const warning = (start: string, total: number) =>
+      judged({}, { unacknowledged: 3 }, {}, { 'mysql.lost-ack': { start, total } }).warning;
+    expect(warning(start, 3)).toBeUndefined();
+    expect(warning(start, 2)).toBeDefined();
+    expect(warning('an earlier start', 3)).toBeDefined();
   });
 });
 
