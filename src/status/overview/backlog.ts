@@ -56,7 +56,7 @@ export const evaluateBacklog = (
       : '';
   const slowed =
     commitDelayMs > 0
-      ? ` Writers are being slowed by up to ${commitDelayMs} ms a commit, so that ${delayedFor} stays within max_backlog (${showDuration(limit * 1_000)}).`
+      ? ` Writers are being slowed by up to ${commitDelayMs} ms a commit, to bring ${delayedFor} within max_backlog (${showDuration(limit * 1_000)}).`
       : '';
   return {
     backlog: awaited && { seconds: awaited.seconds, instance: awaited.instance, commitDelayMs },

@@ -50,7 +50,7 @@ it('says that writers are slowed, and for whom', () => {
   const primary = { server: { commitDelayMs: 40, delayedFor: 'i-3', maxBacklogSeconds: 10 } };
   const overview = overviewIn({ self: 'i-2', hosts: { 'i-1': primary, 'i-2': needs(3.2), 'i-3': needs(5) } });
   expect(overview.sentence).toContain(
-    'survived. A failover would wait about 4s for orders-2 to apply its backlog. Writers are being slowed by up to 40 ms a commit, so that orders-3 stays within max_backlog (10s).',
+    'survived. A failover would wait about 4s for orders-2 to apply its backlog. Writers are being slowed by up to 40 ms a commit, to bring orders-3 within max_backlog (10s).',
   );
   expect(overviewSamples(overview).slice(-2)).toMatchObject([
     { name: 'cluster_backlog_seconds', values: [{ value: 3.2 }] },
