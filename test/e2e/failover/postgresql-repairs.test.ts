@@ -134,13 +134,16 @@ describe('a PostgreSQL cluster', () => {
 
   it('waits for an operator when the primary is lost while a replica cannot tell what it has', async () => {
     const [primary, survivor, silent] = await rolesOf(cluster.hosts);
+    // Broken while the primary lives, it would leave the in-sync set, and nobody would wait for it.
+    await silent.run(['systemctl', 'stop', 'hostkeel']);
+    await sql(primary, 'CREATE TABLE last AS SELECT 7');
+    await expect.poll(() => sql(survivor, 'TABLE last').catch(() => ''), patiently).toBe('7');
+    await primary.pullPlug();
     await silent.run([
       'sh',
       '-c',
-      'chmod -x /usr/lib/postgresql/*/bin/pg_controldata; systemctl restart hostkeel-db',
+      'chmod -x /usr/lib/postgresql/*/bin/pg_controldata; systemctl restart hostkeel-db; systemctl start --no-block hostkeel',
     ]);
-    await sql(primary, 'CREATE TABLE last AS SELECT 7');
-    await primary.pullPlug();
     await cluster.aws.world.terminate(idOf(primary));
     await expect
       .poll(async () => (await agent(survivor, 'explain')).stdout, patiently)
