@@ -47,6 +47,10 @@ export interface HoldInput {
 const appliedBy = (replica: VoterReport, epoch: number): string =>
   unionOf(replica.executed, replica.received === 'applied' ? receivedIn(replica, epoch)?.gtids : '');
 
+/** Whether its commits would wait for replicas as they have to, if Orchestrator made it writable. */
+const isPrepared = ({ lossless }: ClaimEntry, { durability }: VoterReport): boolean =>
+  lossless === undefined || durability?.wanted !== 'lossless' || durability.commits === 'lossless';
+
 /**
  * Whether a read-only primary has handed over. The old primary has all commits, so only its clients and the successor's first
  * commits are at stake.
@@ -58,14 +62,12 @@ const isHandedOver = ({ opened, standings, gtid }: HoldInput): boolean => {
   const successor = soleReplica(standings);
   if (successor?.durability === undefined)
     return !isRelayed(opened, standings) || replicas.every((r) => receivedIn(r, epoch)?.final !== false);
-  const { wanted, commits } = successor.durability;
-  const waits = opened.lossless === undefined || wanted !== 'lossless' || commits === 'lossless';
-  return waits && gtid.contains(appliedBy(successor, epoch), primary?.executed ?? '');
+  return isPrepared(opened, successor) && gtid.contains(appliedBy(successor, epoch), primary?.executed ?? '');
 };
 
 /**
- * Whether a direct replica lacks a transaction. A takeover makes its successor writable without a proof, and that may be any
- * replica of the old primary. Orchestrator's own comparison is out of date if the primary has restarted and taken writes since.
+ * Whether a direct replica lacks a transaction, or is not prepared. A takeover makes its successor writable without a proof, and that may
+ * be any replica of the old primary. Orchestrator's own comparison is out of date if the primary has restarted and taken writes since.
  */
 const isBehind = ({ opened, address, standings, gtid }: HoldInput): boolean => {
   const { primary, replicas } = standings;
@@ -74,7 +76,9 @@ const isBehind = ({ opened, address, standings, gtid }: HoldInput): boolean => {
   return (
     opened.lossless !== undefined &&
     replicas.some(
-      (one) => one.replicatesFrom === address && !gtid.contains(appliedBy(one, opened.epoch), needed),
+      (one) =>
+        one.replicatesFrom === address &&
+        !(isPrepared(opened, one) && gtid.contains(appliedBy(one, opened.epoch), needed)),
     )
   );
 };

@@ -51,7 +51,7 @@ describe('a recovery of an unreachable primary', () => {
   });
 
   it('waits only briefly for a replica whose agent is unreachable', () => {
-    expect(word({})).toBe('brief');
+    expect(word({})).toBe('firm');
   });
 
   it('is not held in an async epoch', () => {
@@ -104,7 +104,12 @@ describe('a takeover', () => {
     const beside = told('i-3', 'a,b', witness('a,b'), { replicatesFrom: address });
     const peers = [told('i-1', 'a,b', fenced), beside];
     expect(word({ own, peers })).toBe('behind');
-    expect(word({ own: witness('a,b'), local: { executed: 'a,b' }, peers })).toBe('go');
+  });
+
+  it("is aborted if the replicas are side by side, or the primary is silent, and a replica's commits would not wait", () => {
+    const beside = told('i-3', 'a', witness('a'), { replicatesFrom: address });
+    expect(word({ own, peers: [told('i-1', 'a', fenced), beside] })).toBe('behind');
+    expect(word({ own: witness('a'), peers: [below] })).toBe('behind');
   });
 
   it('in an async epoch waits only briefly for the clients to go, and not for an agent of an older release', () => {
