@@ -4,11 +4,13 @@ import { createInterface } from 'node:readline';
 import { decodeMandate } from './daemon/keeper/mandate-line.ts';
 import { Keeper } from './failover/guard/keeper.ts';
 import { renewalFromOthers } from './failover/guard/renewal.ts';
+import { renewingUnit } from './failover/guard/restart-renewal.ts';
 import { systemClock } from './host/clock/system.ts';
 import { markFenced } from './host/events/fence-marks.ts';
 import { createHttp } from './host/http/node.ts';
 import { tmpfsLease } from './host/lease/tmpfs.ts';
 import { notifier, watchdogLine } from './host/native/notify.ts';
+import { runAside } from './host/processes/companion.ts';
 import { killStart } from './host/units/kill-start.ts';
 import { runtimeDirectory } from './model/places.ts';
 import type { SecretBundle } from './model/secret.ts';
@@ -31,6 +33,7 @@ const keeper = new Keeper({
     return true;
   },
   watch: (ms) => notify([watchdogLine(ms)]),
+  startRenewer: () => runAside('systemctl', ['start', '--no-block', renewingUnit]),
   // In the form of the agent's warnings.
   say: (msg) => process.stderr.write(`${JSON.stringify({ level: 40, time: clock.now().wall, msg })}\n`),
 });

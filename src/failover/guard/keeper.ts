@@ -38,13 +38,17 @@ export interface KeeperDeps {
   readonly kill: (guarded: Guarded) => boolean;
   /** Has systemd kill the agent's unit after this many ms, unless that is called off. */
   readonly watch: (ms: number) => void;
+  /** Starts the renewer of restarts, which outlives the agent's unit. It waits for nothing. */
+  readonly startRenewer: () => void;
   readonly say: (message: string) => void;
 }
 
 /** The keeper asks once the newest renewal has this age, ms. An agent in time has a newer one by then, and the watchdog has not expired. */
 const overdueMs = 850;
-/** For how long it stands in for an agent that says nothing, ms. Then the watchdog replaces that agent, while the lease is still fresh. */
+/** For how long it stands in for an agent that says nothing, ms. Then the watchdog replaces that agent. */
 export const standInMs = 10_000;
+/** When it starts the renewer, ms. A busy host needs more than a lease to replace an agent, and seconds to start the renewer. */
+const handOverMs = standInMs / 2;
 const { pollMs, leaseMs } = defaultTerms;
 
 export class Keeper {
@@ -53,9 +57,10 @@ export class Keeper {
   #isAsking = false;
   /** These times are ms since boot. */
   #askedAt = Number.NEGATIVE_INFINITY;
-  /** The mandate under which it has begun to ask, and that under which it has first renewed. */
+  /** The mandate under which it has begun to ask, and those under which it has first renewed and started the renewer. */
   #begunUnder: Mandate | undefined;
   #renewedUnder: Mandate | undefined;
+  #handedOverUnder: Mandate | undefined;
 
   constructor(deps: KeeperDeps) {
     this.#deps = deps;
@@ -95,7 +100,7 @@ export class Keeper {
 
   /** Never rejects. */
   async #renew(mandate: Mandate, end: number): Promise<void> {
-    const { clock, file, prove, watch, say } = this.#deps;
+    const { clock, file, prove, watch, startRenewer, say } = this.#deps;
     const { at, lease, electorate } = mandate;
     const t0 = clock.now().mono;
     if (electorate === undefined || this.#isAsking || t0 - at > standInMs + enforcement.watchdogMs) return;
@@ -115,6 +120,9 @@ export class Keeper {
       feed(renewed);
       if (this.#renewedUnder !== mandate) say('the agent is late, so its keeper renews the lease');
       this.#renewedUnder = mandate;
+      if (t0 - at < handOverMs || this.#handedOverUnder === mandate) return;
+      this.#handedOverUnder = mandate;
+      startRenewer();
     } catch {
       // The lease ends as it would without a keeper.
     } finally {

@@ -1,4 +1,4 @@
-/** A second Node process that reads lines from this one, and ends when they do. */
+/** Processes beside this one: a second Node that reads its lines and ends when they do, and programs that nobody waits for. */
 import { spawn } from 'node:child_process';
 import type { Socket } from 'node:net';
 import { baseEnvironment } from './child.ts';
@@ -41,3 +41,7 @@ export const startCompanion = (
     },
   };
 };
+
+/** Runs a short program beside this process, which needs neither its output nor its result. */
+export const runAside = (file: string, argv: readonly string[]): void =>
+  void spawn(file, argv, { env: baseEnvironment, cwd: '/', stdio: 'ignore' }).on('error', () => undefined);

@@ -112,7 +112,7 @@ describe.each(['mariadb', 'postgresql'] as const)('%s', (server) => {
     expect(faultsOf(await load.stop(cluster.hosts))).toEqual([]);
   }, 400_000);
 
-  it('takes every write while its agent stalls for 6 s, and while one that hangs is replaced', async () => {
+  it('takes every write while its agent stalls for 6 s, and while one that hangs is slowly replaced', async () => {
     const primary = await primaryHostOf(cluster.hosts);
     const load = await startLoad(cluster, { idle: false, watchMs: 500 });
     const start = await shownOf(primary, unitOf(primary), 'InvocationID');
@@ -131,9 +131,11 @@ describe.each(['mariadb', 'postgresql'] as const)('%s', (server) => {
     await primary.run(['kill', '-CONT', pid]);
     await load.untilAcknowledged(Date.now() + 4_000, [primary], 20_000);
     expect(await agent()).toBe(pid);
+    const undo = await delayStart(primary, 'hostkeel', 4);
     await primary.run(['kill', '-STOP', pid]);
-    await load.untilAcknowledged(Date.now() + 18_000, [primary], 40_000);
+    await load.untilAcknowledged(Date.now() + 22_000, [primary], 40_000);
     await calm();
+    await undo();
     expect(await agent()).not.toBe(pid);
     expect(await shownOf(primary, unitOf(primary), 'InvocationID')).toBe(start);
     const seen = await load.stop(cluster.hosts);

@@ -25,6 +25,7 @@ const keeping = () => {
   const world = {
     proof: proved,
     asked: 0,
+    renewersAt: [] as number[],
     killedAt: undefined as number | undefined,
     watchdogAt: watchdogMs as number,
   };
@@ -42,6 +43,7 @@ const keeping = () => {
     watch: (ms) => {
       world.watchdogAt = since() + ms;
     },
+    startRenewer: () => void world.renewersAt.push(since()),
     say: () => undefined,
   });
   const renewByAgent = (more: Pick<Mandate, 'electorate'> = { electorate }): void => {
@@ -80,6 +82,16 @@ describe('the keeper', () => {
     expect(world.watchdogAt).toBeLessThanOrEqual(standInMs + watchdogMs);
     expect(end - world.watchdogAt).toBeGreaterThan(leaseMs / 2);
     expect(world.killedAt).toBe(end + graceMs);
+  });
+
+  it('starts the renewer once, seconds before the watchdog ends the unit, and not in a short stall', async () => {
+    const { world, renewByAgent, runFor } = keeping();
+    renewByAgent();
+    await runFor(4_000);
+    expect(world.renewersAt).toEqual([]);
+    await runFor(20_000);
+    expect(world.renewersAt).toHaveLength(1);
+    expect(world.watchdogAt - Number(world.renewersAt[0])).toBeGreaterThan(4_000);
   });
 
   it('kills the server at the end of the grace if the voters renew nothing, and holds the watchdog off only once', async () => {
