@@ -13,6 +13,7 @@ import { dialects } from '../dialect/index.ts';
 import type { Observed } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
 import { replicationUsers } from '../replication/desired/in-sync.ts';
+import { clientsKillCommits } from '../replication/desired/lost-ack.ts';
 import { type OtherVoter, outsideAcknowledger } from './acknowledgers.ts';
 import { type Answers, briefQuestions, readPremises } from './observe.ts';
 import { brokenBySettings, brokenByVariables } from './variables.ts';
@@ -73,7 +74,7 @@ export const mysqlPremises: PremiseWatch<MysqlOptions, Observed, Answers> = {
     const outsider = outsideAcknowledger(answers.senders, cluster, dialect, part.before);
     return {
       broken: [...outsider, ...broken],
-      cancels: dialect === 'mariadb' && (server.semiSync?.unacknowledged ?? 0) > 0,
+      cancels: clientsKillCommits(service, facts, observed),
     };
   },
   between: ({ options: { socket } }, { server }) =>

@@ -11,7 +11,7 @@ import { cancelledWarning } from '../../common/replication/cancelled-commits.ts'
 import type { RecordedRole } from '../../common/replication/recorded-role.ts';
 import type { Observed, SemiSyncState, ServerState } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
-import { lostAckNote } from './desired/lost-ack.ts';
+import { clientsKillCommits } from './desired/lost-ack.ts';
 import { isStalled } from './durability.ts';
 
 type Input = ProfileInput<MysqlOptions>;
@@ -92,11 +92,12 @@ const withUnacknowledged = (verdict: CheckVerdict, { unacknowledged }: SemiSyncS
 export const durabilityVerdict = (
   input: Input,
   base: BaseFacts,
-  { server, dialect, unit }: Observed,
+  observed: Observed,
   role: RecordedRole,
 ): CheckVerdict => {
   const say = expecting('commits as configured');
   const reports = reportsOf(input, base);
+  const { server } = observed;
   if (role.kind === 'unknown' || role.kind === 'undecided') return say('unknown', 'no role', role.because);
   if (server.kind === 'unknown') return say('unknown', 'not seen', server.because);
   if (role.kind === 'replica' || reports === undefined)
@@ -108,10 +109,7 @@ export const durabilityVerdict = (
       : ofLossless(server.value, reports, lossless.acks);
   const { semiSync } = server.value;
   if (semiSync === undefined) return verdict;
-  // The agent itself ends the wait of a commit whose acknowledgement was lost.
-  const { start, total = 0 } = lostAckNote(input.service).read(base.state);
-  const own = start === lastKnown(unit)?.value.invocation ? total : 0;
-  const isKilling = lossless !== undefined && dialect === 'mariadb' && semiSync.unacknowledged > own;
+  const isKilling = lossless !== undefined && clientsKillCommits(input.service, base, observed);
   const what = `since its start the primary has answered ${semiSync.unacknowledged} commits without a replica, as it does after KILL QUERY`;
   return { ...withUnacknowledged(verdict, semiSync), ...(isKilling && cancelledWarning(what)) };
 };

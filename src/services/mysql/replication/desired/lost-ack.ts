@@ -2,15 +2,18 @@
  * Frees commits that wait for an acknowledgement which was lost on its way. A replica never repeats one, not even when it
  * reconnects. Pure.
  */
+
+import type { BaseFacts } from '../../../../engine/profile/profile.ts';
 import { freshServer } from '../../../../failover/role/server-report.ts';
 import { doublingMs } from '../../../../lib/backoff.ts';
 import { field } from '../../../../model/fields.ts';
 import { declareNote } from '../../../../model/note.ts';
 import { processlist } from '../../../../model/processlist.ts';
+import { lastKnown } from '../../../../model/reading.ts';
 import { encodeText } from '../../../../model/secret.ts';
 import type { Want } from '../../../../model/want.ts';
 import { note } from '../../desired/steps.ts';
-import type { DialectName } from '../../observed.ts';
+import type { DialectName, Observed } from '../../observed.ts';
 import type { RoleContext } from './context.ts';
 
 /** How long a commit waits before the first attempt, ms. Each further attempt waits twice as long as the one before. */
@@ -111,4 +114,15 @@ export const lostAckWants = (context: RoleContext): readonly Want[] => {
       },
     },
   ];
+};
+
+/** Whether MariaDB has answered more commits without a replica, since its start, than the agent has freed. */
+export const clientsKillCommits = (
+  service: string,
+  { state }: BaseFacts,
+  { server, dialect, unit }: Observed,
+): boolean => {
+  const { start, total = 0 } = lostAckNote(service).read(state);
+  const freed = start === lastKnown(unit)?.value.invocation ? total : 0;
+  return dialect === 'mariadb' && (lastKnown(server)?.value.semiSync?.unacknowledged ?? 0) > freed;
 };
