@@ -63,7 +63,7 @@ const unreachableProblem = (host: Host): HostProblem => {
   const ofHost =
     (host.unreachableMs ?? 0) >= lastingMs
       ? `${reboot} # its host does not answer either; if that runs, repair the network instead`
-      : 'agent status --watch # its host does not answer either, and may only be busy or rebooting';
+      : 'agent status --watch # its host may only be busy or rebooting';
   const remedy = host.isUnreachable ? ofHost : onHost('systemctl start --no-block hostkeel', host);
   return hostProblem(host, 'fail', 'its agent does not answer', host.whyUnreachable, remedy);
 };
