@@ -77,7 +77,12 @@ export type SwitchoverDecision =
   | SwitchoverPlan
   /** The cluster's state could not be read. */
   | ({ readonly kind: 'unknown' } & Objection)
-  | { readonly kind: 'refuse'; readonly reasons: readonly Objection[] };
+  | {
+      readonly kind: 'refuse';
+      readonly reasons: readonly Objection[];
+      /** An agent has yet to check a change that it has made, so the decision may differ in a moment. */
+      readonly isEarly?: true;
+    };
 
 /** The outcome of asking Orchestrator for a takeover. */
 export type TakeoverAnswer =

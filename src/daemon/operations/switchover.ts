@@ -41,6 +41,9 @@ const briefMs = 5_000;
 /** After a long checkpoint, how long an objection may last, and how often it is checked; ms. The successor may have fallen behind. */
 const objectionMs = { most: 30_000, every: 1_000 };
 
+/** How long a switchover waits for an agent to check a change that it has just made, and how often it looks; ms. */
+const checkMs = { most: 3_000, every: 250 };
+
 /** How long a switchover waits for a moment at which its target has nearly caught up, and how often it asks; ms. */
 const catchUpMs = { most: 5_000, every: 100 };
 
@@ -120,8 +123,7 @@ export class Switchover implements SwitchoverControl {
 
   async #ask(target: string | undefined, how: SwitchoverFlags): Promise<SwitchoverReport> {
     const { go, force } = how;
-    const { facts } = await this.#deps.cycle();
-    const planned = this.#isUnderWay(how) ?? decideSwitchover(this.#input(facts, target));
+    const { facts, planned } = await this.#plan(target, how);
     if (
       how.onlyFromHere &&
       planned.kind === 'plan' &&
@@ -137,6 +139,18 @@ export class Switchover implements SwitchoverControl {
     if (decision.byAgents) this.#order(decision, force);
     else this.#begin(decision, facts);
     return this.progress();
+  }
+
+  #plan(
+    target: string | undefined,
+    how: SwitchoverFlags,
+  ): Promise<{ facts: Facts; planned: SwitchoverDecision }> {
+    const { clock, cycle } = this.#deps;
+    return poll({ everyMs: checkMs.every, withinMs: checkMs.most, clock }, async (isOver) => {
+      const { facts } = await cycle();
+      const planned = this.#isUnderWay(how) ?? decideSwitchover(this.#input(facts, target));
+      return planned.kind === 'refuse' && planned.isEarly && !isOver() ? again : { facts, planned };
+    });
   }
 
   /** Undefined if the switchover can begin now. After a long checkpoint it begins later, by itself. */

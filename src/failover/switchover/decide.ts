@@ -22,7 +22,7 @@ import {
   viewBeside,
   viewOfAgents,
 } from './snapshot.ts';
-import { decideTarget, noConnectionOn, withErrant } from './target.ts';
+import { decideTarget, hasJustChanged, noConnectionOn, withErrant } from './target.ts';
 
 const unknown = (because: string, remedy: string) => ({
   kind: 'unknown' as const,
@@ -305,7 +305,10 @@ export const decideSwitchover = (input: SwitchoverInput): SwitchoverDecision => 
         ];
   const to = decideTarget(snapshot);
   const reasons = 'instance' in to ? against : [...against, ...to.reasons];
-  if (!('instance' in to) || reasons.length > 0) return { kind: 'refuse', reasons };
+  if (!('instance' in to) || reasons.length > 0) {
+    const isEarly = [...snapshot.statuses.values()].some(hasJustChanged);
+    return { kind: 'refuse', reasons, ...(isEarly && { isEarly }) };
+  }
   return {
     kind: 'plan',
     epoch: snapshot.top.epoch,

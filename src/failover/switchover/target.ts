@@ -100,6 +100,10 @@ const byAgent = (snapshot: SwitchoverSnapshot, voter: Voter): string | undefined
   return undefined;
 };
 
+/** Whether an agent is not healthy only because it has yet to check a change. */
+export const hasJustChanged = ({ governor, about }: PeerStatus): boolean =>
+  governor?.well === false && (about?.stages ?? []).length === 0;
+
 /** Why an agent does not report itself healthy. */
 export const unhealthyText = ({ about }: PeerStatus): string => {
   const stage = about?.stages.find(({ result }) => result === 'failed') ?? about?.stages[0];

@@ -79,6 +79,28 @@ const setUp = (found: Partial<Answers> = {}, catchesUpMs = 0) => {
 
 const refused = { kind: 'failed', because: 'Orchestrator answered 500: a hook' } as const;
 
+describe('a switchover to a host whose agent has just changed something', () => {
+  const changed = { told: { 'i-2': { status: { governor: { well: false, wants: [] } } } } };
+
+  it('begins once that agent has checked the change', async () => {
+    const { switchover, world, asked } = setUp();
+    world.given = changed;
+    const asking = switchover.ask('i-2', true);
+    await Promise.resolve();
+    world.given = {};
+    expect([(await asking).reasons, asked.length]).toEqual([[], 1]);
+  });
+
+  it('is refused if the changes go on for 3 s', async () => {
+    const { switchover, world, clock } = setUp();
+    world.given = changed;
+    const from = clock.now().mono;
+    const { reasons } = await switchover.ask('i-2', true);
+    expect(reasons[0]?.because).toContain('has just changed something');
+    expect(clock.now().mono - from).toBe(3_000);
+  });
+});
+
 describe('a switchover to a replica with a backlog', () => {
   it('is refused, and names the way to accept the stall', async () => {
     const { switchover, asked } = setUp({ behind: true });
