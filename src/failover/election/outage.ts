@@ -109,7 +109,7 @@ const isDue = (
 };
 
 const outageOf = (before: Outage | undefined, seen: Seen, cause: OutageCause, lastPassAt: number): Outage => {
-  const { input, top, isOwn, own } = seen;
+  const { input, top, isOwn, own, report } = seen;
   // A primary whose keeper has renewed the lease since was not lost.
   const wasKept =
     before?.cause === 'silent' &&
@@ -123,7 +123,7 @@ const outageOf = (before: Outage | undefined, seen: Seen, cause: OutageCause, la
       ? Math.min(input.at.mono, Math.max(input.askedAt, wasKept ? 0 : lastPassAt))
       : input.at.mono;
   // A primary stays read-only until a replica has the data.
-  const isEmpty = cause === 'closed' && !isOwn && own.blank !== false;
+  const isEmpty = cause === 'closed' && !isOwn && (own.blank !== false || report?.awaitsReplica === true);
   const causeSince = last?.cause === cause && !isEmpty ? last.causeSince : began;
   const wasGivenUp = last?.votedAt !== undefined && (last.cause === 'silent' || last.cause === 'hung');
   const hasFailed = cause === 'down' || wasGivenUp || last?.hasFailed === true;

@@ -90,6 +90,10 @@ export const serverReport = declareReport('A replicated database server', {
   mayNeedCopy: field.flag(
     'it is a former primary that may have to repair itself with a copy before it can acknowledge',
   ),
+  needsCopy: field.flag('it has saved its errant transactions, and can acknowledge only after a copy'),
+  awaitsReplica: field.flag(
+    'it is the primary, and stays read-only to give a copy, because no other voter could acknowledge',
+  ),
   nearlyFull: field.flag('on a replica: under 5 % of its disk is free'),
   tlsUnset: field.flag('it has no TLS, and its configuration makes no choice'),
   hasSource: field.flag('its configuration has the option `source`'),

@@ -28,6 +28,17 @@ export const executedWhileWritable = (
   return isOpen && peer?.status?.acknowledged === epoch ? executed : undefined;
 };
 
+/** The same for a repair, which may also rely on a primary that stays read-only to give a copy. That one receives nothing either. */
+export const executedForRepair = (
+  peer: PeerAnswer | undefined,
+  service: string,
+  top: ClaimEntry,
+): string | undefined => {
+  const { server, awaitsReplica, executed } = serverReport.anyAge(peer?.status, service);
+  const isDonor = awaitsReplica && server === top.holder.server && peer?.status?.acknowledged === top.epoch;
+  return isDonor ? executed : executedWhileWritable(peer, service, top);
+};
+
 export const isPassive = (input: RoleInput, instance: string): boolean =>
   (instance === input.self.instance ? input.local : freshServer(input, instance)).passive !== undefined;
 

@@ -48,7 +48,7 @@ import { type Observed, receivedOf, type ServerState } from './observed.ts';
 import { hasOrchestrator, type MysqlOptions, optionsSchema, problemsOf } from './options.ts';
 import { mysqlPremises } from './premises/index.ts';
 import { publishCrash } from './rejoin/crash.ts';
-import { publishRejoin } from './rejoin/repair.ts';
+import { publishCopyWait, publishRejoin } from './rejoin/repair.ts';
 import { rollbackStages } from './rejoin/rollback.ts';
 import { haltOf } from './replication/desired/broken.ts';
 import { errantStages } from './replication/desired/errant.ts';
@@ -205,6 +205,7 @@ const serverProfile: Profile<MysqlOptions, Observed> = {
     ...publishSource(input.options, observed),
     ...publishCrash(input, facts, observed),
     ...publishRejoin(input, facts, observed),
+    ...publishCopyWait(input, facts, observed),
     ...publishUpgrade(input.service, facts, observed, () => ({
       ...publish(observed),
       ...publishDurability(input, observed, facts),

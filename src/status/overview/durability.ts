@@ -115,7 +115,8 @@ const evaluateLossless = (input: DurabilityInput, acks: number): DurabilityEvalu
     const isReadOnly = primary.row.state === 'read-only' && primary.row.lease !== 'lost';
     const reachable = replicas.filter(({ host }) => host.status !== undefined);
     const isFilling = reachable.length > 0 && reachable.every(({ row }) => row.state === 'joining');
-    if (!isReadOnly || !isFilling) return quiet;
+    const { awaitsReplica } = publishedByHost(primary.host, reports.service);
+    if (!isReadOnly || !(isFilling || awaitsReplica)) return quiet;
     return { ...quiet, summary: { ...summary, commitsWait: true }, awaitsReplica: true };
   }
   if (inForce !== 'lossless') {

@@ -210,7 +210,7 @@ const withWrites = (
   return { serves: true, sentence, ...survives, problems: all };
 };
 
-/** A restored primary, while its first replica is being filled. */
+/** A primary, while its first replica is being filled. */
 const awaitingReplica = ({ host }: Server, replicas: readonly Server[], service: string): ClusterSummary => ({
   serves: false,
   survives: false,

@@ -1,7 +1,9 @@
-/** The successor is cut off moments after the old primary is back, before that has repaired itself. */
+/** An old primary needs a copy while no replica can give one, or while its successor is lost too. */
 import { afterAll, describe, expect, it } from 'vitest';
+import type { Host } from '../../../lab/bed/index.ts';
 import { until } from '../../../lab/cluster/look.ts';
 import { topEpoch } from '../../../lab/cluster/record.ts';
+import { sql } from '../../../lab/cluster/sql.ts';
 import { primaryHostOf } from '../../../lab/cluster/standing.ts';
 import { Losses } from '../../support/failover/loss.ts';
 
@@ -11,6 +13,29 @@ describe.each([
 ])('with %s', (_, byAgents) => {
   const losses = new Losses({ name: 'second-loss', byAgents });
   afterAll(() => losses.down(), 120_000);
+
+  it('the new primary gives a copy when a stopped replica returns and fetches what the old primary had alone', async () => {
+    const loss = await losses.begin({ idle: false });
+    const { cluster, before, others, load } = loss;
+    const [successor, stopped] = others as readonly [Host, Host];
+    await stopped.run(['agent', 'pause', '--reason', 'maintenance']);
+    await stopped.run(['systemctl', 'stop', 'mariadb']);
+    await load.untilAcknowledged(Date.now() + 2_000, [before]);
+    await cluster.bed.partition([before.name], [successor.name, stopped.name]);
+    await expect.poll(() => sql(successor, 'SELECT @@read_only'), { timeout: 90_000 }).toBe('0');
+    await cluster.bed.heal();
+    const saved = (host: Host) => host.run(['sh', '-c', 'ls /var/lib/hostkeel/unacknowledged; true']);
+    await expect.poll(() => saved(before), { timeout: 120_000, interval: 1_000 }).toMatch(/\.sql$/m);
+    const errant = await sql(before, 'SELECT @@gtid_current_pos');
+    await stopped.run(['systemctl', 'start', 'mariadb']);
+    await expect.poll(() => sql(stopped, 'SELECT @@gtid_current_pos'), { timeout: 30_000 }).toBe(errant);
+    await stopped.run(['agent', 'resume']);
+    await load.untilAcknowledged(Date.now(), [successor], 180_000);
+    expect((await losses.end('two repairs', loss)).writer).toBe(successor);
+    await Promise.all(
+      cluster.hosts.map((host) => host.run(['rm', '-rf', '/var/lib/hostkeel/unacknowledged'])),
+    );
+  }, 900_000);
 
   it('the old primary gets a copy from the replica, which then takes over with every commit', async () => {
     const loss = await losses.begin({ idle: false });

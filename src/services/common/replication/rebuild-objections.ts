@@ -100,13 +100,13 @@ const recoveries = (context: RebuildScope): readonly Objection[] => {
       ];
 };
 
-/** The primary must be writable, because all data comes from it in the end. */
+/** The primary must be writable, or read-only only to give a copy, because all data comes from it in the end. */
 const primaryIsWritable = (context: RebuildScope): readonly Objection[] => {
   const { top, primary, self } = context;
   if (primary.instance === self.instance) return [];
-  const { server, readOnly } = reportedBy(context, primary.instance);
+  const { server, readOnly, awaitsReplica } = reportedBy(context, primary.instance);
   return ifSo(
-    server !== top.holder.server || readOnly !== false,
+    server !== top.holder.server || (readOnly !== false && !awaitsReplica),
     `the primary ${nameOfVoter(primary)} is read-only or unreachable`,
     'run agent status on that host',
   );

@@ -69,6 +69,7 @@ const acknowledgements = (context: RebuildContext): readonly Objection[] => {
       },
     ];
   }
+  if (reportedBy(context, primary.instance).awaitsReplica) return [];
   // While commits wait, MariaDB does not even say what its binary logs hold.
   if (seed.kind === 'blank' || (seed.kind === 'copy' && seed.from.instance !== primary.instance)) return [];
   const because = `too few replicas acknowledge the commits of ${nameOfVoter(primary)}, so a copy of it would never finish`;

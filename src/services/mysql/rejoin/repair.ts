@@ -5,10 +5,11 @@
 
 import { nameOfVoter } from '../../../cluster/members/digest.ts';
 import { clusterPause } from '../../../cluster/pause.ts';
-import { activationOf } from '../../../cluster/record/epochs.ts';
+import { activationOf, highestClaim } from '../../../cluster/record/epochs.ts';
 import { isProved } from '../../../cluster/record/handovers.ts';
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import { serverReport } from '../../../failover/role/server-report.ts';
+import { executedForRepair, peerOf } from '../../../failover/role/voters.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { breachOf } from '../../../model/premise.ts';
 import { lastKnown } from '../../../model/reading.ts';
@@ -27,6 +28,7 @@ import { rebuildNote, savedNote } from '../notes.ts';
 import type { Observed } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
 import { type RoleContext, roleContextOf } from '../replication/desired/context.ts';
+import { awaitsReplica } from '../replication/desired/primary.ts';
 import { markerOf } from '../replication/desired/role-input.ts';
 import { isRollingBack } from './crash.ts';
 import { type Returned, returnedOf, successionOfData, successionOfSource } from './returned.ts';
@@ -134,6 +136,28 @@ const mayNeedCopy = (input: Input, facts: Facts, observed: Observed, rejoins: bo
   }
   const unit = lastKnown(observed.unit)?.value;
   return rejoins || isStarting(unit) || (observed.crash !== undefined && unit?.active !== 'failed');
+};
+
+/** Whether its errant transactions are saved. That holds while the primary restarts and reports nothing. */
+const needsCopy = (context: RoleContext): boolean => {
+  const { role, server } = context.present;
+  const record = lastKnown(role.roles)?.value;
+  const top = record && highestClaim(record);
+  if (top === undefined || top.holder.instance === role.self.instance) return false;
+  if (savedFile(context) === undefined || (server.replication?.io ?? 'stopped') !== 'stopped') return false;
+  const primaryHas = executedForRepair(peerOf(role, top.holder.instance), context.input.service, top);
+  return primaryHas === undefined || !role.gtid.contains(primaryHas, server.executed);
+};
+
+/** Publishes who waits for a copy: a server for its repair, or the primary for its first replica. */
+export const publishCopyWait = (input: Input, facts: Facts, observed: Observed): Published => {
+  const context = roleContextOf(input, facts, observed);
+  return typeof context === 'string'
+    ? {}
+    : serverReport.write({
+        ...(needsCopy(context) && { needsCopy: true }),
+        ...(awaitsReplica(context) && { awaitsReplica: true }),
+      });
 };
 
 /** Publishes that this old primary is repairing itself, and needs no operator. */

@@ -3,7 +3,7 @@
 import { isReader } from '../../../cluster/readers.ts';
 import { highestClaim } from '../../../cluster/record/epochs.ts';
 import { isProved, type Succession, successionOf } from '../../../cluster/record/handovers.ts';
-import { executedWhileWritable, peerOf } from '../../../failover/role/voters.ts';
+import { executedForRepair, peerOf } from '../../../failover/role/voters.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { RoleRecord } from '../../../model/roles.ts';
@@ -49,7 +49,7 @@ const replicaAheadOf = ({
   const succession = record && successionOfSource(input.service, facts, record);
   if (record === undefined || top === undefined || succession === undefined) return undefined;
   if (server.replication?.io !== 'stopped' || server.replication.sql !== 'stopped') return undefined;
-  const primaryHas = executedWhileWritable(peerOf(role, top.holder.instance), input.service, top);
+  const primaryHas = executedForRepair(peerOf(role, top.holder.instance), input.service, top);
   const isSure = isProved(record, succession);
   if (primaryHas === undefined)
     return { ...succession, primaryHas, errant: undefined, unacknowledged: isSure };

@@ -1,7 +1,7 @@
 /** Compares an old primary's transactions with its successor's, and saves those that no replica has acknowledged. Pure. */
 
 import type { Succession } from '../../../cluster/record/handovers.ts';
-import { executedWhileWritable, peerOf } from '../../../failover/role/voters.ts';
+import { executedForRepair, peerOf } from '../../../failover/role/voters.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { stateDirectory } from '../../../model/places.ts';
 import type { RoleRecord } from '../../../model/roles.ts';
@@ -24,7 +24,7 @@ export const primaryGtidsOf = (
   const top = later.at(-1) ?? next;
   const standIns = standInOf(service, facts)?.executed;
   return (
-    executedWhileWritable(peerOf(facts, top.holder.instance), service, top) ??
+    executedForRepair(peerOf(facts, top.holder.instance), service, top) ??
     (standIns !== undefined && gtidsOf(dialect).contains(standIns, top.baseGtid) ? standIns : undefined)
   );
 };

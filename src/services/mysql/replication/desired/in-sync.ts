@@ -26,7 +26,7 @@ import type { MysqlOptions } from '../../options.ts';
 import { disconnectSql, lockSql, unlockSql } from '../lockout.ts';
 import { whyPassive } from '../passive.ts';
 import { type RoleContext, roleContextOf } from './context.ts';
-import { emptyReplicas } from './primary.ts';
+import { replicasToFill } from './primary.ts';
 import { serverViewOf } from './role-input.ts';
 
 type Input = ProfileInput<MysqlOptions>;
@@ -120,7 +120,7 @@ const lockWants = (context: RoleContext, lockout: Lockout, primary: Primary): re
   if (
     present.server.superReadOnly &&
     decideRole(present.role).kind === 'open' &&
-    emptyReplicas(context).length === 0
+    replicasToFill(context).length === 0
   )
     return [];
   const because =

@@ -1,12 +1,13 @@
 /** The wants of the primary: it becomes writable, and then keeps its accounts and its durability as they should be. Pure. */
 
 import { nameOfVoter } from '../../../../cluster/members/digest.ts';
-import { beganWithData } from '../../../../cluster/record/epochs.ts';
+import { activationOf, beganWithData, highestClaim } from '../../../../cluster/record/epochs.ts';
 import { originOf } from '../../../../failover/lossless/origin.ts';
 import { freshServer } from '../../../../failover/role/server-report.ts';
 import type { RoleDecision } from '../../../../failover/role/types.ts';
 import { ledgerSql } from '../../../../model/drill-ledger.ts';
 import { lastKnown } from '../../../../model/reading.ts';
+import type { Voter } from '../../../../model/roles.ts';
 import { secretTag, type Text } from '../../../../model/secret.ts';
 import type { Want } from '../../../../model/want.ts';
 import { noteActivation, withLease } from '../../../common/replication/activation.ts';
@@ -70,19 +71,36 @@ const beforeWaiting = (context: RoleContext): readonly Want[] => {
 };
 
 /**
- * The other voters, if none has the data and so none can acknowledge. A copy of a server whose commits wait would never end,
- * so a lossless primary stays read-only meanwhile.
+ * The other voters, if each is empty or needs a copy, and so none can acknowledge. A copy of a server whose commits wait would never
+ * end, so a lossless primary stays read-only meanwhile.
  */
-export const emptyReplicas = (context: RoleContext): readonly string[] => {
+export const replicasToFill = (context: RoleContext): readonly string[] => {
   const { role } = context.present;
   if (!isLossless(context) || role.voters.kind !== 'agreed') return [];
   const others = role.voters.entry.members.filter(({ instance }) => instance !== role.self.instance);
-  const needsCopy = beganWithData(lastKnown(role.roles)?.value);
-  const isEmpty = others.every(({ instance }) => {
-    const { dialect, server, blank } = freshServer(role, instance);
-    return dialect !== undefined && (server === undefined || (blank === true && needsCopy));
-  });
-  return isEmpty ? others.map(nameOfVoter) : [];
+  const hasUnloggedData = beganWithData(lastKnown(role.roles)?.value);
+  // To give up lossless commits, the primary has to be writable.
+  const staysLossless = role.durability?.report?.wanted === 'lossless';
+  const lacksData = ({ instance }: Voter): boolean => {
+    const { dialect, server, blank, readOnly, needsCopy, rebuilds } = freshServer(role, instance);
+    const isEmpty = dialect !== undefined && (server === undefined || (blank === true && hasUnloggedData));
+    return isEmpty || (staysLossless && (needsCopy || (rebuilds && readOnly === undefined)));
+  };
+  return others.every(lacksData) ? others.map(nameOfVoter) : [];
+};
+
+/** Whether this server is the activated primary, and stays read-only for those voters. */
+export const awaitsReplica = (context: RoleContext): boolean => {
+  const { role, server, marker } = context.present;
+  const record = lastKnown(role.roles)?.value;
+  const top = record && highestClaim(record);
+  const isPrimary = record && top?.holder.server === marker.server && activationOf(record, top.epoch);
+  return (
+    Boolean(isPrimary) &&
+    server.readOnly &&
+    server.replication === undefined &&
+    replicasToFill(context).length > 0
+  );
 };
 
 /** A replica's restart may be what ends this wait, so the wait must not hold it back. */
@@ -102,7 +120,7 @@ export const activationWants = (context: RoleContext, decision: ActivationDecisi
     present.server.replication === undefined
       ? []
       : [sql(stage, 'prepare', socket, dialect.resetReplication, because)];
-  const empty = emptyReplicas(context);
+  const empty = replicasToFill(context);
   return withLease(context.facts, present.role, decision, (deadline) => [
     ...unfence(context),
     ...reset,
@@ -184,7 +202,7 @@ const leaveReplica = ({ stage, input, dialect, present }: RoleContext): readonly
 };
 
 export const serveWants = (context: RoleContext, epoch: number, noted: boolean): readonly Want[] => {
-  if (isStalled(context.present.server) && emptyReplicas(context).length > 0)
+  if (isStalled(context.present.server) && replicasToFill(context).length > 0)
     return [fenceWant(context, noReplica)];
   return [
     ...(noted ? [] : [noteActivation(context.facts, context.present.role, epoch, 'open')]),

@@ -221,6 +221,21 @@ describe('the primary', () => {
     );
   });
 
+  it.each([
+    ['needs a copy too', { needsCopy: true }, 'lossless', true],
+    ['has stopped its server for one', { rebuilds: true, readOnly: null }, 'lossless', true],
+    ['can acknowledge', {}, 'lossless', false],
+    ['needs one too, but commits need not be lossless any more', { needsCopy: true }, 'async', false],
+  ] as const)(
+    'stays read-only to give a copy, or not, if the other voter %s',
+    (_, third, durability, waits) => {
+      const acked = { acknowledged: 1, voters: 1 };
+      const peers = [by.peer('i-2', acked, { needsCopy: true }), by.peer('i-3', acked, third)];
+      const wants = told(roleWants(living('i-1', { roles, peers }), closed({ identity }), { durability }));
+      expect(wants.includes('wait until a replica has the data')).toBe(waits);
+    },
+  );
+
   it('with semi-sync begins to wait only once a replica acknowledges', () => {
     const state = stateWith({ notes: { 'mysql.opening': { epoch: 1, start: 'start-1', phase: 'open' } } });
     const switches = (acknowledges: boolean) => {

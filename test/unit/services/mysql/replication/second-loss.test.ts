@@ -124,3 +124,27 @@ describe('an old primary with errant transactions', () => {
     expect(told(stagesOf(facts, alone())[0].wants).join()).not.toMatch(/unit\.stop|hostkeel-init/);
   });
 });
+
+describe('where every replica needs a copy', () => {
+  const published = (facts: Facts, observed: Observed) =>
+    serverReport.decode(mysqlProfile.publish(input, observed, facts));
+  const withPrimary = (report: JsonObject, facts: Partial<Facts> = {}) =>
+    returning({ state: { notes: saved }, told: { 'i-1': report }, facts });
+
+  it('a server says so once its transactions are saved, unless the primary has them', () => {
+    const needsCopy = (facts: Facts) => published(facts, oldPrimary()).needsCopy;
+    expect(needsCopy(returning())).toBe(false);
+    expect(needsCopy(withPrimary({}))).toBe(true);
+    expect(needsCopy(withPrimary({ readOnly: true }))).toBe(true);
+    expect(needsCopy(withPrimary({ readOnly: true, awaitsReplica: true, executed: '0-1-20,0-2-12' }))).toBe(
+      false,
+    );
+  });
+
+  it('it is rebuilt from a read-only primary only if that waits for it', () => {
+    const decided = (report: JsonObject) =>
+      rebuild(input, withPrimary(report, { rebuild: order({ repairs: true }) }), oldPrimary()).decision.kind;
+    expect(decided({ readOnly: true })).toBe('refuse');
+    expect(decided({ readOnly: true, awaitsReplica: true })).toBe('plan');
+  });
+});
