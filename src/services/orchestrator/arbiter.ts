@@ -20,6 +20,7 @@ import type { OrchestratorOptions } from './options.ts';
 import { ordersAbout } from './orders.ts';
 import { orphansOf } from './orphans.ts';
 import { raftLeader } from './raft-leader.ts';
+import { withoutReplaced } from './replaced-recoveries.ts';
 import { isSeenSince } from './stamps.ts';
 
 /** Orchestrator writes "no server" as `{ Hostname: '', Port: 0 }`. */
@@ -142,13 +143,6 @@ const seenRecovery = (
 };
 
 /**
- * A recovery that a hook stopped never gets an end time. Orchestrator begins another recovery of the same server only when
- * the first is no longer active. So the first is then over, and had no effect (recorded).
- */
-const isReplaced = (recovery: SeenRecovery, newer: readonly SeenRecovery[]): boolean =>
-  recovery.endedAt === undefined && newer.some((other) => sameServer(other.failed, recovery.failed));
-
-/**
  * The view is unknown if any of the answers is: partial evidence is not enough. It has the newest 20 recoveries (one page of
  * the API), newest first.
  */
@@ -165,13 +159,15 @@ export const arbiter = (
   const cluster = clusterOf(input, facts);
   const servers = serversOf(input, cluster, instances.value, recoveries.value);
   const orphans = orphansOf(input.service, facts, observed, leader.address);
-  const ours = recoveries.value.flatMap((r) => seenRecovery(cluster, servers, orphans, r) ?? []);
+  const ours = withoutReplaced(recoveries.value).flatMap(
+    (r) => seenRecovery(cluster, servers, orphans, r) ?? [],
+  );
   const asked = recoveries.at;
   return known(
     {
       asked,
       leader: leader.address,
-      recoveries: ours.filter((recovery, i) => !isReplaced(recovery, ours.slice(0, i))),
+      recoveries: ours,
       servers,
       ...(recoveriesEnabled.kind === 'known' ? { enabled: recoveriesEnabled.value } : {}),
     },

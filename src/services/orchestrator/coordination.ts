@@ -5,12 +5,13 @@ import type { ProfileInput } from '../../engine/profile/profile.ts';
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { Step } from '../../model/step.ts';
-import { type InstanceKey, type Recovery, requestTo } from './api.ts';
+import { type Recovery, requestTo } from './api.ts';
 import { leaderEndpoint } from './desired-call.ts';
 import type { OrchestratorSecrets } from './desired-files.ts';
 import type { Observed } from './observe.ts';
 import type { OrchestratorOptions } from './options.ts';
 import { raftLeader } from './raft-leader.ts';
+import { withoutReplaced } from './replaced-recoveries.ts';
 import { stampMs } from './stamps.ts';
 
 /** How long restarts wait after a recovery has ended, in ms. */
@@ -22,18 +23,8 @@ const recent = ({ RecoveryEndTimestamp: ended, Acknowledged }: Recovery, now: nu
   return Number.isFinite(at) ? now - at < recoveryRestMs : !Acknowledged;
 };
 
-const sameKey = (a: InstanceKey, b: InstanceKey): boolean => a.Hostname === b.Hostname && a.Port === b.Port;
-
-/** The list is newest first. A recovery without an end time is over once the same server has a newer one. */
-const isReplaced = (recovery: Recovery, newer: readonly Recovery[]): boolean =>
-  recovery.RecoveryEndTimestamp === '' &&
-  newer.some((other) =>
-    sameKey(other.AnalysisEntry.AnalyzedInstanceKey, recovery.AnalysisEntry.AnalyzedInstanceKey),
-  );
-
 const isSteady = ({ recoveries }: Observed, now: number): boolean =>
-  recoveries.kind === 'known' &&
-  !recoveries.value.some((r, i, all) => recent(r, now) && !isReplaced(r, all.slice(0, i)));
+  recoveries.kind === 'known' && !withoutReplaced(recoveries.value).some((r) => recent(r, now));
 
 /** The coordinator is the agent on the raft leader's host; unknown while no leader has a quorum. */
 export const coordination = (

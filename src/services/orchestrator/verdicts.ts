@@ -10,6 +10,7 @@ import { withCrash } from '../common/verdicts.ts';
 import type { BlockedRecovery, RaftStatus, Recovery, TopologyInstance } from './api.ts';
 import type { Observed } from './observe.ts';
 import { comparePeers, describePeers } from './peers.ts';
+import { withoutReplaced } from './replaced-recoveries.ts';
 import { isSeenSince } from './stamps.ts';
 
 type Question = Pick<Verdict, 'check' | 'level' | 'expected' | 'doesNotProve'>;
@@ -210,7 +211,7 @@ export const checkActive = (recoveries: Reading<readonly Recovery[]>): Evaluated
     },
     recoveries,
     (list) => {
-      const open = list.filter((r) => r.RecoveryEndTimestamp === '' && !r.Acknowledged);
+      const open = withoutReplaced(list).filter((r) => r.RecoveryEndTimestamp === '' && !r.Acknowledged);
       const first = open[0];
       if (first === undefined)
         return say('pass', 'none', `${list.length} recoveries are on record, all ended`);

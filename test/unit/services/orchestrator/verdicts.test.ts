@@ -1,7 +1,7 @@
 /** The judges, over what a real Orchestrator answered in trouble. */
 import { describe, expect, it } from 'vitest';
 import type { z } from 'zod';
-import { known, type Reading, unknown } from '../../../../src/model/reading.ts';
+import { known, lastKnown, type Reading, unknown } from '../../../../src/model/reading.ts';
 import type { VotersEntry } from '../../../../src/model/roles.ts';
 import {
   blockedSchema,
@@ -207,6 +207,9 @@ describe('recoveries', () => {
       'degraded: 1: DeadMaster of 127.0.0.1:3306: recovery u-1 has not ended',
     );
     expect(checkActive(one({ Acknowledged: true })).outcome).toBe('pass');
+    // No agent would acknowledge one that a newer recovery of that server has replaced.
+    const both = [one({ UID: 'u-2', Acknowledged: true }), one({})].flatMap((r) => lastKnown(r)?.value ?? []);
+    expect(checkActive(seen(both)).outcome).toBe('pass');
     for (const RecoveryEndTimestamp of ['0000-00-00 00:00:00', '0001-01-01T00:00:00Z'])
       expect(checkActive(one({ RecoveryEndTimestamp })).outcome).toBe('degraded');
   });
