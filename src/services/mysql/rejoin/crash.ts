@@ -42,7 +42,13 @@ export interface Tail extends Succession {
 }
 
 export type CrashDecision =
-  | { readonly kind: 'wait'; readonly until: string; readonly isReplaced: boolean }
+  /** `isUndecided`: it is not known yet whether it waits for a successor. */
+  | {
+      readonly kind: 'wait';
+      readonly until: string;
+      readonly isReplaced: boolean;
+      readonly isUndecided?: true;
+    }
   /** They have yet to be saved, and the data to get its new identity. */
   | { readonly kind: 'prepare'; readonly marker: Marker; readonly tail: Tail }
   | { readonly kind: 'roll back'; readonly marker: Marker; readonly log: string; readonly offset: number };
@@ -131,14 +137,24 @@ export const decideCrash = (input: Input, facts: Facts, observed: Observed): Cra
   const succession = successionOf(record, held.holder);
   if (isCutOff(facts)) return { kind: 'wait', until: 'a majority of the voters answers', isReplaced: false };
   if (succession !== undefined) return afterFailover(seen, succession);
-  return expectsSuccessor(input, facts, held, top)
-    ? briefly(seen, 'a replica has taken over', false)
+  if (expectsSuccessor(input, facts, held, top)) return briefly(seen, 'a replica has taken over', false);
+  // A kept answer may be from a host that was cut off just before the crash. It is renewed or dropped within seconds.
+  const isEarly = facts.peers.some(({ heardAt }) => heardAt !== undefined && heardAt < crash.contactSince);
+  return isEarly
+    ? {
+        kind: 'wait',
+        until: 'the other agents have answered since the crash',
+        isReplaced: false,
+        isUndecided: true,
+      }
     : undefined;
 };
 
 /** Tells the other agents that they need not wait for this server to come back. */
-export const publishCrash = (input: Input, facts: Facts, observed: Observed): Published =>
-  decideCrash(input, facts, observed)?.kind === 'wait' ? serverReport.write({ givesWay: true }) : {};
+export const publishCrash = (input: Input, facts: Facts, observed: Observed): Published => {
+  const decision = decideCrash(input, facts, observed);
+  return decision?.kind === 'wait' && !decision.isUndecided ? serverReport.write({ givesWay: true }) : {};
+};
 
 /** From the failover until the server answers again. */
 export const isRollingBack = (input: Input, facts: Facts, observed: Observed): boolean => {

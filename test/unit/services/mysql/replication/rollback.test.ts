@@ -80,6 +80,13 @@ describe('before a successor is active', () => {
     ['the agents do not elect', replaced({ record, told: { 'i-1': witness, 'i-3': witness } })],
   ])('it starts at once if %s', (_, facts) => expect(kindOf(facts)).toBe('start'));
 
+  it('it does not start on an answer from before the crash, as when its peers time out one after the other', () => {
+    const heard = (ago: number) =>
+      lost({ peers: [by.silent('i-1'), { ...by.peer('i-3', {}, witness), heardAt: by.now.mono - ago }] });
+    expect([kindOf(heard(1)), kindOf(heard(0))]).toEqual(['wait', 'start']);
+    expect(publishCrash(input, heard(1), crashed())).not.toHaveProperty('givesWay', true);
+  });
+
   it('its agent tells the others for as long as it waits', () => {
     const told = (observed: Observed) => publishCrash(input, lost(), observed);
     expect(told(crashed())).toMatchObject({ givesWay: true });
