@@ -83,6 +83,8 @@ export class Keeper {
         say(`${guarded.service} was killed: its lease is over, and its agent has not fenced it`);
       return pollMs;
     }
+    // The renewer's renewals leave the keeper nothing to ask for.
+    if (this.#handedOverUnder === mandate) this.#feed(mandate, end);
     const dueAt = Math.max(end - leaseMs + overdueMs, this.#askedAt + pollMs);
     if (now >= dueAt && now < end) void this.#renew(mandate, end);
     return Math.min(killTime(end) - now, now < dueAt ? dueAt - now : pollMs / 5);
@@ -98,26 +100,28 @@ export class Keeper {
     return isSame(stored) ? Math.max(lease.end, stored.end, isSame(renewal) ? renewal.end : 0) : undefined;
   }
 
+  /** Holds the watchdog off while it stands in for the agent, but never beyond the grace of a lease with this end. */
+  #feed({ at }: Mandate, end: number): void {
+    const now = this.#deps.clock.now().mono;
+    if (now - at < standInMs) this.#deps.watch(watchdogMs(now, killTime(end)));
+  }
+
   /** Never rejects. */
   async #renew(mandate: Mandate, end: number): Promise<void> {
-    const { clock, file, prove, watch, startRenewer, say } = this.#deps;
+    const { clock, file, prove, startRenewer, say } = this.#deps;
     const { at, lease, electorate } = mandate;
     const t0 = clock.now().mono;
     if (electorate === undefined || this.#isAsking || t0 - at > standInMs + enforcement.watchdogMs) return;
-    const feed = (until: number): void => {
-      const now = clock.now().mono;
-      if (now - at < standInMs) watch(watchdogMs(now, killTime(until)));
-    };
     this.#isAsking = true;
     this.#askedAt = t0;
     try {
       // Without renewals, a hung agent is better replaced soon.
-      if (this.#begunUnder !== mandate) feed(end);
+      if (this.#begunUnder !== mandate) this.#feed(mandate, end);
       this.#begunUnder = mandate;
       if ((await prove(lease.guarded, electorate)).kind !== 'proved') return;
       const renewed = leaseEnd(t0, defaultTerms);
       file.leaveRenewal({ ...lease, end: renewed });
-      feed(renewed);
+      this.#feed(mandate, renewed);
       if (this.#renewedUnder !== mandate) say('the agent is late, so its keeper renews the lease');
       this.#renewedUnder = mandate;
       if (t0 - at < handOverMs || this.#handedOverUnder === mandate) return;

@@ -94,6 +94,18 @@ describe('the keeper', () => {
     expect(world.watchdogAt - Number(world.renewersAt[0])).toBeGreaterThan(4_000);
   });
 
+  it('holds the watchdog off for its full time while the renewer renews in its place', async () => {
+    const { clock, file, world, renewByAgent, runFor } = keeping();
+    renewByAgent();
+    while (world.renewersAt.length === 0) await runFor(pollMs);
+    for (let round = 0; round < 20; round += 1) {
+      file.leaveRenewal({ guarded: guardedServer(), end: clock.now().mono + leaseMs, pid: 7 });
+      await runFor(pollMs);
+    }
+    expect(world.watchdogAt).toBeGreaterThan(standInMs);
+    expect(world.watchdogAt).toBeLessThanOrEqual(standInMs + watchdogMs);
+  });
+
   it('kills the server at the end of the grace if the voters renew nothing, and holds the watchdog off only once', async () => {
     const { world, renewByAgent, runFor } = keeping();
     world.proof = unproved;
