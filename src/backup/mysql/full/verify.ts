@@ -7,6 +7,7 @@ import type { Sql } from '../../../host/sql/port.ts';
 import { OperatorError } from '../../../model/errors.ts';
 import { leftoversIn } from '../../runner/scratch.ts';
 import { checkTables, countTables } from '../servers/check-tables.ts';
+import { causeOf } from '../servers/own-server.ts';
 import { type Host, markOf } from './id.ts';
 import { kindOf, named, type RestoreOptions, restoreInto, sizeOf } from './restore.ts';
 import { abortIfDiskFills, checkRoom, type Room } from './room.ts';
@@ -64,6 +65,8 @@ const examine = async (options: VerifyOptions, directory: string): Promise<numbe
     const [first, ...more] = complaints;
     const others = more.length === 0 ? '' : `, and ${more.length} more`;
     throw new OperatorError('failed', `damaged tables: ${first}${others}`, 'use another backup');
+  } catch (error) {
+    throw error instanceof OperatorError && error.exit === 'failed' ? error : await causeOf(server, error);
   } finally {
     await server.stop();
   }

@@ -12,6 +12,7 @@ import { complaint, succeeded } from '../../../host/processes/failed.ts';
 import { consume } from '../../../host/processes/stream.ts';
 import { OperatorError } from '../../../model/errors.ts';
 import { writableMounts } from '../../store/mounts.ts';
+import { killOf } from './killed.ts';
 
 /**
  * Runs in new namespaces. Arguments: the directory, where it is to appear, the mounts to make read-only, `--`, the directories to
@@ -71,7 +72,10 @@ export const runConfined = async (
   });
   if (succeeded(result)) return;
   const errorText = complaint({ ...result, stderr: withoutPasswords(result.stderr) });
-  throw new OperatorError('failed', `${argv[0]}: ${errorText}`, 'run it by hand to see more');
+  throw (
+    killOf(String(argv[0]), result) ??
+    new OperatorError('failed', `${argv[0]}: ${errorText}`, 'run it by hand to see more')
+  );
 };
 
 /** Feeds an archive to the program that unpacks it. Root works in the directory afterwards, so it may hold no link or device. */

@@ -1,6 +1,7 @@
 /** Runs a private database server. Only this process can reach it, and it ends with this process, even after a crash. */
 import { once } from 'node:events';
 import { dirname } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { replaceFile } from '../../../host/files/atomic.ts';
 import { stat } from '../../../host/files/guarded.ts';
 import { runChild } from '../../../host/processes/child.ts';
@@ -9,6 +10,7 @@ import type { Sql } from '../../../host/sql/port.ts';
 import { again, poll } from '../../../lib/poll.ts';
 import { OperatorError } from '../../../model/errors.ts';
 import { unlessStill } from '../../runner/unless-still.ts';
+import { killOf } from './killed.ts';
 
 export interface OwnServer {
   readonly socket: string;
@@ -16,6 +18,8 @@ export interface OwnServer {
   stop(): Promise<void>;
   /** Resolves when the server has been shut down by a statement, or has died. */
   readonly ended: Promise<void>;
+  /** The error for a server that has been killed. */
+  kill?(): OperatorError | undefined;
 }
 
 export interface OwnServerInput {
@@ -62,9 +66,11 @@ export const startOwnServer = async (input: OwnServerInput): Promise<OwnServer> 
   const own = new AbortController();
   const limits = { signal: own.signal, deadlineMs: Number.POSITIVE_INFINITY };
   let end: string | undefined;
+  let kill: OperatorError | undefined;
   const ended = runChild(argv, limits).then(
     (result) => {
       end = complaint(result);
+      kill = killOf('the private server', result);
     },
     () => {
       end = 'it was stopped';
@@ -81,15 +87,24 @@ export const startOwnServer = async (input: OwnServerInput): Promise<OwnServer> 
     );
   const started = (still: AbortSignal) =>
     poll({ everyMs: pollMs, signal: still }, async () => {
-      if (await answers()) return { socket, stop, ended };
+      if (await answers()) return { socket, stop, ended, kill: () => kill };
       signal.throwIfAborted();
-      if (end !== undefined) throw failed(end);
+      if (end !== undefined) throw kill ?? failed(end);
       return again;
     });
   return unlessStill(started, failed, input.patienceMs).catch(async (error: unknown) => {
     await stop();
     throw error;
   });
+};
+
+/** A client loses its connection before the server's process is seen to end, ms. */
+const endingMs = 1_000;
+
+/** What to report for an `error` that came while the server was in use: its kill, if it was killed. */
+export const causeOf = async (server: OwnServer, error: unknown): Promise<unknown> => {
+  await Promise.race([server.ended, sleep(endingMs, undefined, { ref: false })]);
+  return server.kill?.() ?? error;
 };
 
 /** Waits for the server's shutdown. */

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { accept } from '../../../../../src/backup/mysql/full/restore.ts';
 import { cloneLocal } from '../../../../../src/backup/mysql/servers/mysql/clone-local.ts';
-import { startOwnServer } from '../../../../../src/backup/mysql/servers/own-server.ts';
+import { causeOf, startOwnServer } from '../../../../../src/backup/mysql/servers/own-server.ts';
 import { fromEarlierSeries, upgradeWith } from '../../../../../src/backup/mysql/servers/upgrade.ts';
 import { OperatorError } from '../../../../../src/model/errors.ts';
 import { ownFolder } from '../../../../support/engine/folder.ts';
@@ -22,6 +22,18 @@ it('a server that ends at its start is quoted', async () => {
     remedy: 'use another backup',
   });
 });
+
+it.each(['kill -KILL $$', 'exit 137'])(
+  'a server that ends with `%s` does not condemn the backup',
+  async (end) => {
+    const input = { argv: ['sh', '-c', end], socket: '/run/none.sock', signal };
+    const killed = { exit: 'unavailable', message: expect.stringContaining('ran out of memory') };
+    await expect(startOwnServer({ ...input, sql: refusing('ENOENT') })).rejects.toMatchObject(killed);
+    const sql = Object.assign(new FakeSql(), { query: async () => [[]] });
+    const server = await startOwnServer({ ...input, sql });
+    expect(await causeOf(server, new Error('the connection was lost'))).toMatchObject(killed);
+  },
+);
 
 it("a failed upgrade names the log's first error, without the statement's values, and the series that can restore", async () => {
   const directory = await ownFolder();
