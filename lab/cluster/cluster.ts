@@ -115,7 +115,7 @@ export interface ClusterOptions {
   readonly yamlAtBoot?: string;
   /** A formed cluster's hosts, which are off, before that boot. */
   readonly prepare?: (host: Host, aws: Aws) => Promise<void>;
-  /** Limit of each host in MiB. Default 1024. */
+  /** Limit of each host in MiB. Default: `defaultMemoryMb`. */
   readonly memoryMb?: number;
   /** Each host of a cluster that is laid out gets a cgroup for processor time. */
   readonly cpuGroup?: true;
@@ -161,6 +161,10 @@ export const prepareHost = async (host: Host, aws: Aws, yaml: string): Promise<v
 const yamlOf = ({ yaml, server }: ClusterOptions): string =>
   yaml ?? (server === 'postgresql' ? postgresqlYaml : agentYaml);
 
+/** An idle MySQL and its agent take 700 MiB, and a verification needs 500 MiB beside them. */
+const defaultMemoryMb = ({ server }: ClusterOptions): number =>
+  server === 'mysql' || server === 'percona' ? 1_536 : 1_024;
+
 const addresses = (size: number): readonly string[] =>
   Array.from({ length: size }, (_, i) => `10.77.0.${11 + i}`);
 
@@ -174,7 +178,7 @@ const layHosts = async (
     const host = await bed.addHost({
       name: `orders-${i + 1}`,
       address,
-      memoryMb: options.memoryMb ?? 1024,
+      memoryMb: options.memoryMb ?? defaultMemoryMb(options),
       ...(options.cpuGroup && { cpuGroup: true }),
       ...(id === undefined ? {} : { instanceId: id }),
     });

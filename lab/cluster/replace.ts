@@ -34,7 +34,8 @@ export const layNewcomer = async (
   const name = `orders-${number}`;
   const address = `10.77.0.1${number}`;
   const { id } = await aws.world.runInstance({ address });
-  const host = await bed.addHost({ name, address, instanceId: id, ...(image && { image }) });
+  const size = bed.hosts[0] && { memoryMb: bed.hosts[0].memoryMb };
+  const host = await bed.addHost({ name, address, instanceId: id, ...size, ...(image && { image }) });
   const preset = driverOf(host).name === 'postgresql' ? withPostgresql(replacingYaml) : replacingYaml;
   await prepareHost(host, aws, yaml ?? preset);
   return host;
