@@ -39,6 +39,20 @@ const longest = 400;
 const firstLine = (text = ''): string =>
   (stripVTControlCharacters(text).trim().split('\n')[0] ?? '').slice(0, longest);
 
+/** A command that has failed prints its progress first, and its error last. */
+const lastOfMessage = 3;
+
+const endOf = (message: string): string => {
+  const [text = ''] = stripVTControlCharacters(message)
+    .trim()
+    .split(/^\s+at /m);
+  const [, ...further] = text.split('\n').filter((line) => line.trim() !== '');
+  return further
+    .slice(-lastOfMessage)
+    .map((line) => `\n    ${line.trim().slice(0, longest)}`)
+    .join('');
+};
+
 /** Of each host; the output above has more. */
 const lastOfHost = 3;
 
@@ -58,7 +72,7 @@ const failuresOf = ({ testResults = [] }: Report): readonly string[] =>
     if (tests.length === 0 && status === 'failed') return [`${file}: ${firstLine(message)}`];
     return tests.map((test) => {
       const [message = ''] = test.failureMessages ?? [];
-      return `${placeIn(message) ?? file}: ${firstLine(message)}\n    in: ${test.fullName}${hostsIn(test)}`;
+      return `${placeIn(message) ?? file}: ${firstLine(message)}${endOf(message)}\n    in: ${test.fullName}${hostsIn(test)}`;
     });
   });
 

@@ -38,6 +38,19 @@ describe("a suite's report", () => {
     });
   });
 
+  it('keeps the end of a long message, where a command has its error', () => {
+    const failureMessages = [
+      'verify: one\ntwo\nthree\nfour\nerror: killed\n\n    at /x/test/e2e/a.test.ts:4:1',
+    ];
+    const assertionResults = [{ fullName: 'it restores', status: 'failed', failureMessages }];
+    const { failures } = countReport(report({ testResults: [result({ assertionResults })] }), true);
+    expect(failures.join().split('\n    ')).toEqual([
+      'test/e2e/a.test.ts:4: verify: one',
+      ...['three', 'four', 'error: killed'],
+      'in: it restores',
+    ]);
+  });
+
   it('adds the last lines of each host to a scenario that failed', () => {
     const meta = { hosts: { 'loss/orders-1': ['a', 'b', 'c', 'd'], 'loss/orders-2': ['e'] } };
     const assertionResults = [{ fullName: 'it opens', status: 'failed', failureMessages: ['late'], meta }];
