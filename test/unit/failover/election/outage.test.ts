@@ -105,6 +105,11 @@ describe('it never votes against a primary', () => {
       telling({ readOnly: true }, 1),
       () => ({ own: { elects: 'first' } }),
     ],
+    [
+      'that stays read-only for the first copy of a replica',
+      telling({ readOnly: true, awaitsReplica: true }),
+      () => ({}),
+    ],
   ])('%s', (_, primary, more) => expect(votesAt(primary, more)).toBeUndefined());
 
   it('whose network pauses for two seconds again and again', () => {

@@ -19,7 +19,13 @@ const broken = (acknowledges: boolean) => ({
 });
 
 /** What i-2 is told, with this replication, beside i-3. */
-const told = (own: Partial<ReplicationState>, other: JsonObject, acks = 1, logs: SourceLogs = 'cut') => {
+const told = (
+  own: Partial<ReplicationState>,
+  other: JsonObject,
+  acks = 1,
+  logs: SourceLogs = 'cut',
+  primary: JsonObject = {},
+) => {
   const writers = [by.writerEntry(1, 'i-1', acks === 0 ? {} : { lossless: { acks } })];
   const roles = known(by.record({ writers, opened: [by.openedEntry(1)] }), by.now);
   const semiSync = {
@@ -39,7 +45,7 @@ const told = (own: Partial<ReplicationState>, other: JsonObject, acks = 1, logs:
     semiSync,
   });
   const observed = errant({ server: known(server, by.now), source: known(logs, by.now) });
-  const facts = cluster({ roles, peers: [telling('i-1'), telling('i-3', other)] });
+  const facts = cluster({ roles, peers: [telling('i-1', primary), telling('i-3', other)] });
   const { decision, from, sentences, reasons } = rebuildReport(decideRebuild(inputOf(), facts, observed), {
     kept: [],
     room: { discards: true },
@@ -88,6 +94,11 @@ describe('a replica beside another broken one', () => {
         remedy: expect.stringContaining('durability: async'),
       },
     ]);
+  });
+
+  it('takes a copy of a primary that stays read-only for it, because no commit waits there', () => {
+    const waiting = { readOnly: true, awaitsReplica: true };
+    expect(told(purged, broken(false), 1, 'cut', waiting)).toMatchObject({ decision: 'plan', from: 'i-1' });
   });
 });
 
