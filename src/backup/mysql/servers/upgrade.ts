@@ -21,11 +21,16 @@ export interface UpgradeStart {
 export const briefSyntaxError = (message: string): string =>
   message.replace(/You have an error in your SQL syntax.*? near '(\w*(?: \w+)?).*/s, "syntax error at '$1'");
 
+/** MariaDB also logs the second when it exits as planned, after it has rolled prepared transactions back. */
+const withoutCause = ['Aborting', "Can't init tc log"];
+
 /** After one object has not parsed, MySQL repeats that error for sound views. */
 const errorsIn = (log: string): readonly string[] =>
   [...log.matchAll(/\[ERROR\](?: \[\S+\])* (.*)/g)]
     .map(([, line = '']) => briefSyntaxError(line))
-    .filter((line, at) => line !== 'Aborting' && (at === 0 || !line.startsWith('Error in parsing View')));
+    .filter(
+      (line, at) => !withoutCause.includes(line) && (at === 0 || !line.startsWith('Error in parsing View')),
+    );
 
 /** A slow shutdown, which leaves no work for a server of another series. */
 export const shutDown = async (server: OwnServer, sql: Sql, signal: AbortSignal): Promise<void> => {

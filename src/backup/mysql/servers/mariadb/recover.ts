@@ -5,12 +5,20 @@
 import { join } from 'node:path';
 import { ignoreMissing } from '../../../../host/files/errors.ts';
 import { readFile, rm, stat } from '../../../../host/files/guarded.ts';
+import { OperatorError } from '../../../../model/errors.ts';
 import { runConfined } from '../confined.ts';
 import { settingsFile } from '../server-settings.ts';
 import { type MariadbPrograms, mariadbPrograms } from './programs.ts';
 
-/** What is only prepared is not within the backup's position. An application's XA transactions stay prepared. */
-export const rollBackUnlogged = '--tc-heuristic-recover=ROLLBACK';
+/**
+ * Starts a server so that it rolls back what is only prepared, which is not within the backup's position. An application's XA
+ * transactions stay prepared. A server that keeps a tc.log, as 11.8 does, exits with an error once it has done that. So a start
+ * that fails is followed by a plain one, which fails in turn if anything is wrong.
+ */
+export const rollingBackUnlogged = <T>(start: (settings: readonly string[]) => Promise<T>): Promise<T> =>
+  start(['--tc-heuristic-recover=ROLLBACK']).catch((error: unknown) =>
+    error instanceof OperatorError && error.exit === 'failed' ? start([]) : Promise.reject(error),
+  );
 
 /** It has the prefix of the tool's files, and is removed with them. */
 const appliedFile = 'mariadb_backup_applied';
@@ -34,14 +42,12 @@ export const recoverMariadb = async (
   signal: AbortSignal,
   { server }: MariadbPrograms = mariadbPrograms,
 ): Promise<void> => {
-  const argv = [...(await serverOn(directory, server)), '--bootstrap', '--skip-log-bin', rollBackUnlogged];
-  await rm(join(directory, appliedFile), { force: true });
-  await runConfined(
-    directory,
-    argv,
-    signal,
-    `${appliedQuery} INTO OUTFILE './${appliedFile}' FIELDS TERMINATED BY '-';\n`,
-  );
+  const argv = [...(await serverOn(directory, server)), '--bootstrap', '--skip-log-bin'];
+  const input = `${appliedQuery} INTO OUTFILE './${appliedFile}' FIELDS TERMINATED BY '-';\n`;
+  await rollingBackUnlogged(async (settings) => {
+    await rm(join(directory, appliedFile), { force: true });
+    await runConfined(directory, [...argv, ...settings], signal, input);
+  });
 };
 
 /** The last GTID of each domain that recovered data has got by replication. */

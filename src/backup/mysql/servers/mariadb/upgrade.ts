@@ -7,7 +7,7 @@ import { OperatorError } from '../../../../model/errors.ts';
 import { checkTables } from '../check-tables.ts';
 import { confinedTo } from '../confined.ts';
 import { upgradeWith } from '../upgrade.ts';
-import { rollBackUnlogged } from './recover.ts';
+import { rollingBackUnlogged } from './recover.ts';
 import { startScratch } from './scratch-server.ts';
 
 const failed = (why: string): OperatorError => new OperatorError('failed', why, 'use another backup');
@@ -21,11 +21,13 @@ export const upgradeMariadb = (
     directory,
     signal,
     (input) =>
-      startScratch(directory, {
-        ...input,
-        prefix,
-        settings: ['--skip-grant-tables', rollBackUnlogged, ...input.settings],
-      }),
+      rollingBackUnlogged((settings) =>
+        startScratch(directory, {
+          ...input,
+          prefix,
+          settings: ['--skip-grant-tables', ...settings, ...input.settings],
+        }),
+      ),
     async ({ socket }, log) => {
       // 11.8.9 reports success here, and has left indexes without some of their entries.
       if (/Upgraded the change buffer: [1-9]/.test(log))

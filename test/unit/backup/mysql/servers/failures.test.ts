@@ -3,6 +3,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { accept } from '../../../../../src/backup/mysql/full/restore.ts';
+import { rollingBackUnlogged } from '../../../../../src/backup/mysql/servers/mariadb/recover.ts';
 import { cloneLocal } from '../../../../../src/backup/mysql/servers/mysql/clone-local.ts';
 import { causeOf, startOwnServer } from '../../../../../src/backup/mysql/servers/own-server.ts';
 import { fromEarlierSeries, upgradeWith } from '../../../../../src/backup/mysql/servers/upgrade.ts';
@@ -34,6 +35,16 @@ it.each(['kill -KILL $$', 'exit 137'])(
     expect(await causeOf(server, new Error('the connection was lost'))).toMatchObject(killed);
   },
 );
+
+it('a MariaDB that exits after its rollback is started again, and that start decides', async () => {
+  const started = rollingBackUnlogged((settings) => {
+    const script =
+      settings.length > 0 ? 'echo init tc log >&2; exit 1' : 'echo page 3 is corrupt >&2; exit 1';
+    const input = { argv: ['sh', '-c', script], socket: '/run/none.sock', sql: refusing('ENOENT') };
+    return startOwnServer({ ...input, signal });
+  });
+  await expect(started).rejects.toThrow('page 3 is corrupt');
+});
 
 it("a failed upgrade names the log's first error, without the statement's values, and the series that can restore", async () => {
   const directory = await ownFolder();
