@@ -11,6 +11,7 @@ const order = [
     'image',
     'upgrade',
     'compare',
+    'activity',
     'moving-in',
     'backup',
     'daemon',

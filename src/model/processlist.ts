@@ -24,5 +24,8 @@ const processlistWith = (
 
 export const processlist = processlistWith('');
 
+/** With the client's address and port, and its database. */
+export const processlistInFull = processlistWith('host, db, ');
+
 /** With the client's address, without its port. */
 export const processlistByAddress = processlistWith("SUBSTRING_INDEX(host, ':', 1) AS address, ");

@@ -1,6 +1,13 @@
 /** How an operator's session with a service's database is opened. It holds no secret. */
 
+export interface LocalServer {
+  readonly kind: 'postgresql' | 'mariadb' | 'mysql';
+  readonly socket: string;
+}
+
 export interface SqlClient {
+  /** For the commands that ask the server themselves. Absent in the report of an earlier release's `agent up`. */
+  readonly server?: LocalServer;
   /** The server's own client, with the options that connect it. */
   readonly argv: readonly string[];
   readonly env?: { readonly [name: string]: string };

@@ -1,53 +1,12 @@
 /** `agent sql`: runs the database's own client against this host's server. */
-import { existsSync } from 'node:fs';
-import { serviceNamed } from '../../config/service-name.ts';
 import { runAttached } from '../../host/processes/attached.ts';
 import { OperatorError } from '../../model/errors.ts';
-import type { SqlClient } from '../../model/sql-client.ts';
 import { UsageError } from '../../model/usage-error.ts';
-import { readOwnReport } from '../../up/home.ts';
-import { type Command, type CommandContext, optionList, valued } from '../command.ts';
-import { askUp, homeOf, homeOption } from './up-status.ts';
-
-interface Candidate {
-  readonly name: string;
-  readonly sqlClient?: SqlClient | undefined;
-}
-
-const candidatesOf = async (ctx: CommandContext): Promise<readonly Candidate[]> => {
-  if ((await askUp(ctx, existsSync(ctx.paths.state))) !== undefined)
-    return readOwnReport(homeOf(ctx)).services;
-  const { openAgent } = await import('../../daemon/wiring/open.ts');
-  const { services, ports } = await (await openAgent(ctx)).agent.assembly(ctx.signal);
-  const call = { signal: ctx.signal, deadlineMs: 10_000 };
-  return Promise.all(
-    services.map(async ({ name, sqlClient }) => ({
-      name,
-      sqlClient: await sqlClient?.(ports.service, call),
-    })),
-  );
-};
+import { type Command, optionList, valued } from '../command.ts';
+import { findDatabase } from './database.ts';
+import { homeOption } from './up-status.ts';
 
 const hint = ", or none; a statement goes after -e, and the client's options, such as the database, after --";
-
-const clientAmong = (all: readonly Candidate[], name: string | undefined): SqlClient => {
-  const found = (name === undefined ? all : [serviceNamed(name, all, hint)]).filter(
-    ({ sqlClient }) => sqlClient,
-  );
-  const [first] = found;
-  if (first?.sqlClient === undefined)
-    throw new OperatorError(
-      'unavailable',
-      `${name ?? 'this host'} has no MySQL, MariaDB or PostgreSQL server that is set up`,
-      'agent status',
-    );
-  if (found.length === 1) return first.sqlClient;
-  throw new OperatorError(
-    'usage',
-    `this host has several databases: ${found.map((one) => one.name).join(', ')}`,
-    `name one: agent sql ${first.name}`,
-  );
-};
 
 export const command: Command = {
   usage: ['[SERVICE] [-e SQL] [-- CLIENT-OPTION…]'],
@@ -74,7 +33,7 @@ export const command: Command = {
       refusedOptions = [],
       user,
       notice,
-    } = clientAmong(await candidatesOf(ctx), name);
+    } = await findDatabase(ctx, 'sql', name, hint);
     const refused = more.find((word) => refusedOptions.some((start) => word.toLowerCase().startsWith(start)));
     if (refused !== undefined)
       throw new OperatorError(

@@ -30,6 +30,12 @@ export const table: readonly CommandEntry[] = [
       load: () => import('./logs.ts'),
     },
     {
+      name: 'sessions',
+      summary: "show the database's sessions and who blocks whom, or end one",
+      portable: { option: 'home' },
+      load: () => import('./sessions.ts'),
+    },
+    {
       name: 'failovers',
       summary: 'show the timeline of each failover and switchover',
       load: () => import('./failovers.ts'),

@@ -10,6 +10,7 @@ import { encodeText } from '../../model/secret.ts';
 import { type ClientSessions, transactionGraceMs } from '../../model/switchover.ts';
 import type { Clock } from '../clock/port.ts';
 import { withSession } from '../sql/mysql2.ts';
+import { activeTransactions, orWithoutInnodbTrx } from '../sql/open-transactions.ts';
 import type { Session } from '../sql/port.ts';
 
 /** InnoDB refreshes its list of transactions only when nobody has read it for 100 ms. */
@@ -129,7 +130,10 @@ class Closing {
     const clock = this.#clock;
     const open = isLast
       ? []
-      : await holder.ask('SELECT trx_mysql_thread_id AS id FROM information_schema.innodb_trx');
+      : await orWithoutInnodbTrx(
+          holder.ask('SELECT trx_mysql_thread_id AS id FROM information_schema.innodb_trx'),
+          () => holder.ask(`SELECT processlist_id AS id FROM ${activeTransactions}`),
+        );
     const skipped = new Set([...this.#killed, ...open.map(({ id }) => Number(id))]);
     const lateFrom = clock.now().mono + (isLast ? heldMs.lastStatement : heldMs.statement);
     const look = `SELECT id AS id, command = 'Sleep' OR ${isHeldBack} AS rests FROM ${processlistByAddress} WHERE ${this.#clients}`;

@@ -42,6 +42,7 @@ export const sqlClient: NonNullable<Profile<MysqlOptions, unknown>['sqlClient']>
   const login = loginOptionsBy(socket, await asking.catch(() => []));
   return {
     ...clientOf(dialect.name, socket, login),
+    server: { kind: dialect.name, socket },
     ...(row && !reportsWritable(row, 'closed') && { notice }),
   };
 };

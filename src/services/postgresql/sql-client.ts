@@ -3,7 +3,7 @@ import type { Profile } from '../../engine/profile/profile.ts';
 import { withoutTimeouts } from '../../model/postgresql-session.ts';
 import { findBinaries } from './observe.ts';
 import { databaseOf, type PostgresqlOptions, superuser } from './options.ts';
-import { placesOf } from './places.ts';
+import { placesOf, socketOf } from './places.ts';
 
 export const sqlClient: NonNullable<Profile<PostgresqlOptions, unknown>['sqlClient']> = async (
   input,
@@ -16,6 +16,7 @@ export const sqlClient: NonNullable<Profile<PostgresqlOptions, unknown>['sqlClie
   const { binaries } = await findBinaries(input, Number(major), ports, ctx);
   return (
     binaries && {
+      server: { kind: 'postgresql', socket: socketOf(input) },
       argv: [`${binaries.bin}/psql`, `--host=${socket}`, `--port=${port}`, `--username=${superuser}`],
       // An inherited PGHOSTADDR would lead to another server.
       env: { PGDATABASE: databaseOf(input), PGHOSTADDR: '' },

@@ -27,6 +27,7 @@ import {
 } from '../../support/journey/database.ts';
 import { expectHistory } from '../../support/journey/events.ts';
 import { pauseFromAfar } from '../../support/journey/from-afar.ts';
+import { findsTheBlocker } from '../../support/journey/sessions.ts';
 import { operate } from '../../support/journey/steps.ts';
 import { patiently } from '../../support/postgresql/cluster.ts';
 
@@ -153,6 +154,8 @@ step('a declared user writes through the router, and the DNS name leads to the p
     .poll(() => addressesIn(life.cluster.aws.world.clients, hostedZone), patiently)
     .toEqual([primary.address]);
 });
+
+step('agent sessions finds a forgotten transaction, and ends it', findsTheBlocker);
 
 step('agent compare finds the members equal while clients write', async () => {
   const [primary, one, other] = await roles();

@@ -9,6 +9,7 @@ import { typeRemedy, untilBroken } from '../../support/failover/premises.ts';
 import { dataOf } from '../../support/failover/waiting-commit.ts';
 import { statusSaying, typeRemedyOn } from '../../support/forecasts-on-hosts.ts';
 import { backupTarget, beginJourney, endJourney, form, life, roles } from '../../support/journey/database.ts';
+import { findsTheBlocker } from '../../support/journey/sessions.ts';
 import { operate } from '../../support/journey/steps.ts';
 
 const options = `profile: mysql\n    options:\n      backup: { target: ${backupTarget} }\n`;
@@ -33,6 +34,8 @@ step('status withdraws a promise and foretells a stop, until their remedies are 
   await typeRemedyOn(one, await statusSaying(primary, 0, /would be survived\.[\s\S]*it would refuse writes/));
   await statusSaying(primary, 0, /^(?![\s\S]*refuse writes)/);
 });
+
+step('agent sessions finds a forgotten transaction, and ends it', findsTheBlocker);
 
 step('a replica makes a backup, which restores', async () => {
   const [, one] = await roles();

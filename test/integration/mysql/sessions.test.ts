@@ -80,6 +80,19 @@ describe.each([
     expect(await primary.run('SELECT a FROM app.t WHERE a < 0 ORDER BY a')).toEqual([{ a: -3 }, { a: -1 }]);
   });
 
+  it('is not stopped by an emoji in the statement of an open transaction', async () => {
+    const { primary } = pair;
+    await attach(pair);
+    const client = await primary.connect('app');
+    for (const statement of ['BEGIN', insert]) await client.run(statement);
+    const answer = client.run("DO SLEEP(30), '🙂'");
+    await until('it sleeps', async () =>
+      (await primary.run('SHOW PROCESSLIST')).some(({ State }) => State === 'User sleep'),
+    );
+    await closeSessions(primary);
+    expect([await answer, await client.run('COMMIT')]).toEqual(['error', 'error']);
+  });
+
   it('is held up by no reader', async () => {
     const { primary } = pair;
     await attach(pair);

@@ -43,7 +43,7 @@ export const describeCrowd = ({ yaml, connections, ...options }: CrowdScenario):
     return untilAnswered(primary, ['status'], 1, 'would be survived.', 120_000);
   };
 
-  step('status names the cause, asks for no restart, and agent sql gets in', async () => {
+  step('status names the cause, asks for no restart, and agent sql and agent sessions get in', async () => {
     crowd = await startCrowd(cluster);
     const status = await untilPromised();
     console.log(status);
@@ -54,6 +54,9 @@ export const describeCrowd = ({ yaml, connections, ...options }: CrowdScenario):
     expect(status.match(/it refuses new connections/g)).toHaveLength(2);
     for (const host of cluster.hosts)
       expect(await succeeds(host, 'sql', '-e', 'SELECT 6 * 7')).toContain('42');
+    expect(await succeeds(primary, 'sessions')).toMatch(
+      new RegExp(` has \\d\\d+ of ${connections} connections`),
+    );
   });
 
   step('a switchover works', async () => {

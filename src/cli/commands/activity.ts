@@ -1,0 +1,52 @@
+/** What the commands about a database's activity begin with: the server, and what their caller may see of it. */
+import type { Server } from '../../activity/server.ts';
+import { systemClock } from '../../host/clock/system.ts';
+import { mysql2Sql } from '../../host/sql/mysql2.ts';
+import { withPostgres } from '../../host/sql/postgres.ts';
+import { shellWord } from '../../lib/shell.ts';
+import { OperatorError, WrongHost } from '../../model/errors.ts';
+import type { OverviewMember } from '../../model/overview.ts';
+import { UsageError } from '../../model/usage-error.ts';
+import { type CommandContext, optionText } from '../command.ts';
+import { askOverview } from './daemon-client.ts';
+import { findDatabase } from './database.ts';
+
+export interface Activity {
+  readonly server: Server;
+  /** This host's name in its cluster. */
+  readonly host: string | undefined;
+  /** Statements may hold rows and passwords. Another member is not root here. */
+  readonly hasStatements: boolean;
+  /** This command with other options, for the same server. */
+  readonly commandFor: (options: string) => string;
+}
+
+/** A slow database may slow its agent too, and the server can be read without it. */
+const agentPatienceMs = 2_000;
+
+const membersOf = async (ctx: CommandContext): Promise<readonly OverviewMember[]> => {
+  const signal = AbortSignal.any([ctx.signal, AbortSignal.timeout(agentPatienceMs)]);
+  return (await askOverview({ ...ctx, signal }).catch(() => undefined))?.members ?? [];
+};
+
+export const openActivity = async (ctx: CommandContext, verb: string): Promise<Activity> => {
+  const { job, args, signal } = ctx;
+  if (ctx.paths.root !== '/') throw new UsageError(`${verb}: --root has no meaning here`, verb);
+  const asking = membersOf(ctx);
+  if (job?.isPinned === false && (await asking).some(({ primary, self }) => primary && !self))
+    throw new WrongHost('primary', 'this host is not the primary', 'add --host primary, or name this host');
+  const { server } = await findDatabase(ctx, verb, args[0]);
+  if (server === undefined)
+    throw new OperatorError('unavailable', 'the running agent up is of an earlier release', 'start it again');
+  const host = (await asking).find(({ self }) => self)?.name;
+  const home = optionText(ctx.options, 'home');
+  const here = ['agent', verb, ...args, ...(home === undefined ? [] : ['--home', shellWord(home)])];
+  // Only the caller knows its group and region.
+  const afar = ['run this command with', ...(host === undefined ? [] : ['--host', shellWord(host)])];
+  return {
+    server: { ...server, sql: withPostgres(mysql2Sql(systemClock())), signal },
+    host,
+    hasStatements: job === undefined || job.access === 'root',
+    commandFor: (options) => [...(job === undefined ? here : afar), options].join(' '),
+  };
+};
