@@ -15,7 +15,8 @@ export const findsTheBlocker = async (): Promise<void> => {
   await sql(primary, 'CREATE SCHEMA billing');
   await sql(primary, 'CREATE TABLE billing.invoices (id INT PRIMARY KEY, state VARCHAR(20))');
   await sql(primary, "INSERT INTO billing.invoices VALUES (7, 'open')");
-  const connect = () => driver.connect({ to: { root: primary.root }, timeoutMs: 120_000 });
+  const connect = () =>
+    driver.connect({ to: { root: `/proc/${primary.leaderPid()}/root` }, timeoutMs: 120_000 });
   const [forgetful, blocked] = await Promise.all([connect(), connect()]);
   try {
     await forgetful.query('BEGIN');
