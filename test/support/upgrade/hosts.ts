@@ -80,7 +80,10 @@ export const expectNothingLost = async (what: string, load: Load, hosts: readonl
   return seen;
 };
 
-/** The writes moved once, and no attempt failed but between the old primary's last row and the new one's first. */
+/** The primary closes its sessions while it is still writable. A client without a router connects again, and may commit for this long, ms. */
+const closingMs = 2_000;
+
+/** The writes moved once, and no attempt failed but between the closing of the old primary's sessions and the new one's first row. */
 export const expectOneSwitchover = ({ rows, writer }: Seen, former: Host): void => {
   const acknowledged = rows.filter(isAcknowledged);
   expect([...new Set(acknowledged.map(({ host }) => host))]).toEqual([former.address, writer.address]);
@@ -88,7 +91,7 @@ export const expectOneSwitchover = ({ rows, writer }: Seen, former: Host): void 
   const to = acknowledged.find(({ host }) => host === writer.address)?.at ?? 0;
   // The end of the load cuts off the statements that are under way.
   const failed = rows.filter((row) => !isAcknowledged(row) && row.because !== 'no answer until the end');
-  expect(failed.filter(({ at, sent }) => at < from || sent > to)).toEqual([]);
+  expect(failed.filter(({ at, sent }) => at < from - closingMs || sent > to)).toEqual([]);
 };
 
 /** Cuts the upgraded primary's power. The other upgraded host has to succeed it, and `old` to acknowledge its commits. */
