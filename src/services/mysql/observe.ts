@@ -36,7 +36,7 @@ import { observeEquipment } from './replication/equipment.ts';
 import { readLockout } from './replication/lockout.ts';
 import { observeWitness } from './replication/observe-witness.ts';
 import { withStandstill } from './replication/standstill.ts';
-import { watchedSince } from './replication/watched.ts';
+import { beginWatch, type Watch } from './replication/watched.ts';
 import { readServerState } from './server-state.ts';
 import { observeSettings } from './settings/observe-settings.ts';
 import { observeSourceServers } from './source/observe.ts';
@@ -168,15 +168,14 @@ const observeLockout = async (
   return lockout.kind === 'known' ? { lockout: lockout.value } : {};
 };
 
-const watch = (
-  { sql }: ServicePorts,
-  { socket }: MysqlOptions,
+const watched = (
+  watch: Watch,
   { dialect, datadir, server }: Pick<Observed, 'datadir' | 'server'> & { readonly dialect: Dialect },
 ): Pick<Observed, 'watchedSince'> => {
   const marker = lastKnown(datadir)?.value.marker;
   if (server.kind === 'unknown' || marker?.kind !== 'ok') return {};
   const reading = { server: marker.value.server, executed: server.value.executed, at: server.at };
-  return { watchedSince: watchedSince(sql, socket, dialect, reading) };
+  return { watchedSince: watch(dialect, reading) };
 };
 
 /** Reads the unit, the data directory and the server. `earlier`: set if this pass takes all else from that observation. */
@@ -235,6 +234,7 @@ export const observe = async (
   const ctx = bounded(outer);
   // Before the server, so that a step that has ended is seen with its effect.
   const upgrade = await observeUpgrade(input.service, base, ports, ctx);
+  const watch = beginWatch(ports.sql, options.socket);
   const { dialect, installed, unit, datadir, server, isFull, run, earlier } = await observeServer(
     input,
     base,
@@ -281,7 +281,7 @@ export const observe = async (
     ...copies,
     ...upgrade,
     ...hold,
-    ...watch(ports, options, { dialect, datadir, server: whole }),
+    ...watched(watch, { dialect, datadir, server: whole }),
     ...(await observeCrash(input, base, ports, { dialect: dialect.name, unit, datadir, server })),
     ...(dialect.name === 'mariadb' && {
       killedCommits: observeKilledCommits(

@@ -37,9 +37,20 @@ export const watchOn = (
 
 const memoryOf = perServer<{ last?: Watched }>(() => ({}));
 
-/** In Unix ms, derived from the current wall clock, which may have been corrected meanwhile. */
-export const watchedSince = (sql: Sql, socket: string, dialect: Dialect, reading: GtidReading): number => {
+/** Since when the server is watched, with this reading. In Unix ms by the current wall clock, which may have been corrected meanwhile. */
+export type Watch = (dialect: Pick<Dialect, 'errant'>, reading: GtidReading) => number;
+
+/**
+ * Call this before the server is asked. The cycle and the roles' loop read it at the same time, so a reading is compared only with
+ * one that had ended before it began.
+ */
+export const beginWatch = (sql: Sql, socket: string): Watch => {
   const memory = memoryOf(sql, socket);
-  memory.last = watchOn(dialect, memory.last, reading);
-  return reading.at.wall - (reading.at.mono - memory.last.from);
+  const before = memory.last;
+  return (dialect, reading) => {
+    const own = watchOn(dialect, before, reading);
+    const from = Math.max(own.from, memory.last?.from ?? own.from);
+    memory.last = { ...own, from };
+    return reading.at.wall - (reading.at.mono - from);
+  };
 };

@@ -5,6 +5,7 @@ import { mariadb } from '../../../../../src/services/mysql/dialect/mariadb.ts';
 import { mysql } from '../../../../../src/services/mysql/dialect/mysql.ts';
 import { publish } from '../../../../../src/services/mysql/index.ts';
 import {
+  beginWatch,
   type GtidReading,
   type Watched,
   watchOn,
@@ -34,6 +35,18 @@ it('counts the same for MySQL', () => {
   const set = (last: number): string => `3e11fa47-71ca-11e1-9e33-c80aa9429562:1-${last}`;
   const looks = [look(set(5_000), 0), look(set(6_000), 30_000), look(set(4_000), 60_000)];
   expect([fromOf(looks.slice(0, 2), mysql), fromOf(looks, mysql)]).toEqual([0, 60_000]);
+});
+
+it('goes on when a slow reading ends after a later one, and keeps a break that the later one has seen', () => {
+  const { sql } = host();
+  const begin = () => beginWatch(sql, '/run/one.sock');
+  const since = begin()(mariadb, look('0-1-7', 0));
+  const slow = begin();
+  begin()(mariadb, look('0-1-9', 2_000));
+  expect(slow(mariadb, look('0-1-8', 1_000))).toBe(since);
+  const beforeReset = begin();
+  begin()(mariadb, look('0-1-1', 4_000));
+  expect(beforeReset(mariadb, look('0-1-9', 3_000))).toBe(since + 4_000);
 });
 
 it('is published, also after a clock correction', async () => {
