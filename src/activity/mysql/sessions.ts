@@ -1,6 +1,7 @@
 /** Reads the sessions of MariaDB or MySQL, their prepared transactions, and who blocks whom. */
 import type { Row } from '../../host/sql/port.ts';
 import { processlistInFull } from '../../model/processlist.ts';
+import { recover, xidOf } from '../../model/xa.ts';
 import { numberIn, present, statementIn, textIn } from '../rows.ts';
 import { ask, type Server } from '../server.ts';
 import {
@@ -35,24 +36,12 @@ const metadataLocks = `SELECT processlist_id AS id, object_type AS object_type, 
   FROM performance_schema.metadata_locks JOIN performance_schema.threads ON thread_id = owner_thread_id
   WHERE lock_status IN ('GRANTED', 'PENDING') AND processlist_id <> CONNECTION_ID()`;
 
-const recover: { readonly [dialect in Dialect]: string } = {
-  mariadb: "XA RECOVER FORMAT = 'SQL'",
-  mysql: 'XA RECOVER CONVERT XID',
-};
-
-const xidOf = (row: Row, dialect: Dialect): string => {
-  const data = textIn(row, 'data');
-  if (dialect === 'mariadb') return data;
-  const split = '0x'.length + 2 * Number(row['gtrid_length']);
-  return `X'${data.slice('0x'.length, split)}',X'${data.slice(split)}',${textIn(row, 'formatID')}`;
-};
-
 const preparedOf = (row: Row, at: number, dialect: Dialect): Session => ({
   id: `prepared-${at + 1}`,
   kind: 'prepared',
   state: 'prepared',
   blockedBy: [],
-  rollback: `XA ROLLBACK ${xidOf(row, dialect)}`,
+  rollback: `XA ROLLBACK ${xidOf(dialect, row)}`,
 });
 
 const isServers = (row: Row): boolean =>

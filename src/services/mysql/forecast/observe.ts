@@ -3,11 +3,12 @@ import type { Row, Sql } from '../../../host/sql/port.ts';
 import type { CallContext } from '../../../model/call.ts';
 import { processlist, processlistByAddress } from '../../../model/processlist.ts';
 import { meansWritable } from '../../../model/read-only.ts';
+import { recover, xidOf } from '../../../model/xa.ts';
 import { type Limits, mostNamed } from '../../common/forecast/limits.ts';
 import { column, number, text } from '../dialect/rows.ts';
 import type { DialectName } from '../observed.ts';
 import type { Ask } from '../per-server.ts';
-import { type OpenTransaction, type Outlook, recover } from './outlook.ts';
+import type { OpenTransaction, Outlook } from './outlook.ts';
 
 export const askerOf =
   (sql: Sql, socket: string, ctx: CallContext): Ask =>
@@ -64,18 +65,6 @@ const questions = [
 
 const valuesOf = (rows: readonly Row[] = []): ReadonlyMap<string, string> =>
   new Map(rows.map((row) => [text(row, 'Variable_name'), text(row, 'Value')]));
-
-const xidPart = (hex: string): string => {
-  const plain = Buffer.from(hex, 'hex').toString('latin1');
-  return /^[\w.:-]*$/.test(plain) ? `'${plain}'` : `X'${hex}'`;
-};
-
-const xidOf = (dialect: DialectName, row: Row): string => {
-  if (dialect === 'mariadb') return text(row, 'data');
-  const hex = text(row, 'data').replace(/^0x/, '');
-  const split = 2 * number(row, 'gtrid_length');
-  return `${xidPart(hex.slice(0, split))},${xidPart(hex.slice(split))},${text(row, 'formatID')}`;
-};
 
 /** InnoDB's own transactions have no connection either, so the ids tell whether any is XA. */
 const readPrepared = async (

@@ -28,6 +28,3 @@ export interface Outlook {
     readonly ids: readonly string[];
   };
 }
-
-/** Lists the prepared XA transactions, with ids that can be typed. */
-export const recover = { mariadb: "XA RECOVER FORMAT = 'SQL'", mysql: 'XA RECOVER CONVERT XID' } as const;

@@ -1,6 +1,7 @@
 /** Turns the outlook of a MariaDB or MySQL server into the verdicts of its forecasting checks. Pure. */
 import { shellWord } from '../../../lib/shell.ts';
 import type { Forecast } from '../../../model/forecast.ts';
+import { recover } from '../../../model/xa.ts';
 import { type CheckVerdict, defineCheck } from '../../common/check-verdict.ts';
 import { type Limits, mostNamed } from '../../common/forecast/limits.ts';
 import { duration, figure, remedyOf, sqlCommand } from '../../common/forecast/text.ts';
@@ -12,7 +13,7 @@ import {
   transactionsVerdict,
   writeSettingsVerdict,
 } from '../../common/forecast/verdicts.ts';
-import { type OpenTransaction, type Outlook, recover } from './outlook.ts';
+import type { OpenTransaction, Outlook } from './outlook.ts';
 
 /** The lowest innodb_force_recovery at which InnoDB changes no row. */
 const refusingRecovery = { mariadb: 5, mysql: 1 } as const;
