@@ -45,13 +45,15 @@ export const describeCrowd = ({ yaml, connections, ...options }: CrowdScenario):
 
   step('status names the cause, asks for no restart, and agent sql and agent sessions get in', async () => {
     crowd = await startCrowd(cluster);
+    // Each replica's agent reports it with its own next cycle.
+    const refusing = async () => (await untilPromised()).match(/it refuses new connections/g);
+    await expect.poll(refusing, patiently).toHaveLength(2);
     const status = await untilPromised();
     console.log(status);
     expect(status).toContain('too many connections');
     expect(status).not.toContain('after you have corrected');
     expect(status).not.toContain('agent restart');
     expect(status).not.toContain('can log in');
-    expect(status.match(/it refuses new connections/g)).toHaveLength(2);
     for (const host of cluster.hosts)
       expect(await succeeds(host, 'sql', '-e', 'SELECT 6 * 7')).toContain('42');
     expect(await succeeds(primary, 'sessions')).toMatch(
