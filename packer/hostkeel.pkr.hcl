@@ -85,6 +85,12 @@ variable "public_ip" {
   description = "Gives that machine a public address even if its subnet assigns none. Without one, Packer connects to the private address."
 }
 
+variable "root_volume_size" {
+  type        = number
+  default     = 16
+  description = "GiB of the image's root volume. EC2 replaces a host's root volume only from an image whose own is at least as large."
+}
+
 variable "tags" {
   type        = map(string)
   default     = {}
@@ -119,11 +125,16 @@ locals {
     for package in var.packages : file("${abspath(package)}.cdx.json")
     if substr(basename(package), 0, 8) == "hostkeel" && fileexists("${abspath(package)}.cdx.json")
   ]
-  # Tags are made before the machine is there: nobody can ask its agent.
-  untagged = "echo 'the image gets no tags hostkeel:version and hostkeel:sbom: packages has no hostkeel* with its .cdx.json beside it; its agent is'; agent version"
+  # Tags are made before the machine is there, so nobody can ask its agent. The specification declares its server and its
+  # collation, and `agent image tags` ends the build if the machine has others.
+  declared  = try(yamldecode(file(abspath(local.specification))).tags, {})
+  rolled_by = ["hostkeel:server", "hostkeel:collation", "hostkeel:release"]
+  untagged  = "echo 'the image gets no tags hostkeel:version and hostkeel:sbom: packages has no hostkeel* with its .cdx.json beside it; its agent is'; agent version"
   tags = merge(
     var.tags,
     { for bill in local.bills : "hostkeel:version" => jsondecode(bill).metadata.component.version },
+    { for bill in local.bills : "hostkeel:release" => jsondecode(bill).metadata.component.version },
+    { for name, value in local.declared : "hostkeel:${name}" => value },
     { for bill in local.bills : "hostkeel:sbom" => sha256(bill) },
     {
       "hostkeel:image"        = var.image
@@ -154,6 +165,11 @@ build {
       length(local.bills) == 0 ? local.untagged : "true",
       "agent image apply /tmp/image.yaml",
       "agent image verify /tmp/image.yaml",
+      "agent image tags ${join(" ", [for name, value in local.tags : "'${name}=${value}'" if contains(local.rolled_by, name)])}",
+      join("; ", concat(["true"], [
+        for name in local.rolled_by : "echo 'the image gets no tag ${name}, so it cannot be rolled out in place: put the value above into the variable tags'"
+        if !contains(keys(local.tags), name)
+      ])),
       "rm /tmp/image.yaml /tmp/prepare.sh",
       "agent image seal",
     ]

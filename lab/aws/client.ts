@@ -95,7 +95,9 @@ export async function launch(options: AwsOptions): Promise<Aws> {
   mkdirSync(directory, { recursive: true });
   const logFile = join(directory, 'emulator.log');
   const settings = JSON.stringify(settingsOf(options, directory));
-  const env = { PATH: process.env['PATH'] ?? '/usr/bin:/bin', ...compileCache() };
+  // It mounts the disks of a host whose root it replaces, and does so as its caller would.
+  const { PATH = '/usr/bin:/bin', VITEST } = process.env;
+  const env = { PATH, VITEST, ...compileCache() };
   const child = (options.spawn ?? spawnHere)([process.execPath, program, settings], { env, logFile });
   const control = controlAt(directory);
   const deadline = Date.now() + 300_000;

@@ -1,7 +1,9 @@
 /** The commands that the emulator's process obeys, and what each takes and gives. */
+import type { Image } from '../bed/types.ts';
 import type { Change } from './front-door/moto-link.ts';
 import type { SavedState } from './front-door/state.ts';
 import type { Announced, InstanceIdentity } from './metadata/identities.ts';
+import type { Task, TaskPlan } from './root-volumes/types.ts';
 import type { KeptCommand } from './run-command/service.ts';
 import type {
   Account,
@@ -53,6 +55,10 @@ export interface Commands {
   'instance.forget': { takes: { instance: string }; gives: null };
   'instance.zone': { takes: { instance: string; zone: string }; gives: null };
   'instance.zone.show': { takes: { instance: string }; gives: string | null };
+  'image.content': { takes: { image: string; content: Image }; gives: null };
+  'root-task.plan': { takes: TaskPlan; gives: null };
+  'root-task.list': { takes: null; gives: readonly Task[] };
+  'root-task.release': { takes: null; gives: null };
   'account.set': { takes: Account; gives: null };
   'page.size': { takes: { action: string; size?: number }; gives: null };
   'identity.set': { takes: InstanceIdentity; gives: null };

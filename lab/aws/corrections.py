@@ -1,5 +1,9 @@
 """Corrects moto where it differs from AWS."""
 
+from moto.core.responses import ActionResult
+from moto.ec2.models.amis import Ami
+from moto.ec2.models.instances import Instance
+from moto.ec2.responses.amis import AmisResponse
 from moto.iam.access_control import IAMPolicyStatement, PermissionResult
 from moto.secretsmanager.models import SecretsManagerBackend
 
@@ -27,3 +31,40 @@ def with_default_version(self, secret_id, version_stage, remove_from_version_id,
 
 
 SecretsManagerBackend.update_secret_version_stage = with_default_version
+
+
+def on_root_device(self):
+    """moto attaches an instance's root volume at /dev/sda1, whatever its image names."""
+    volume = self.ec2_backend.create_volume(size=8, zone_name=self._placement.zone, volume_type="gp3")
+    self.ec2_backend.attach_volume(volume.id, self.id, self.root_device_name, True)
+
+
+Instance.setup_defaults = on_root_device
+
+
+def register_as_asked(self):
+    """moto keeps nothing of RegisterImage but name and description."""
+    self.error_on_dryrun()
+    image = self.ec2_backend.register_image(self._get_param("Name"), self._get_param("Description", ""))
+    image.architecture = self._get_param("Architecture", "i386")
+    image.virtualization_type = self._get_param("VirtualizationType", "paravirtual")
+    image.boot_mode = self._get_param("BootMode")
+    image.root_device_name = self._get_param("RootDeviceName", image.root_device_name)
+    image.root_device_type = "ebs"
+    for mapping in self._get_param("BlockDeviceMappings", []):
+        if mapping["DeviceName"] == image.root_device_name:
+            image.root_size = int(mapping["Ebs"]["VolumeSize"])
+    return ActionResult({"ImageId": image.id})
+
+
+AmisResponse.register_image = register_as_asked
+mappings = Ami.block_device_mappings.fget
+
+
+def with_root_size(self):
+    """For moto the root of every image has 15 GiB."""
+    [root] = mappings(self)
+    return [{**root, "Ebs": {**root["Ebs"], "VolumeSize": getattr(self, "root_size", 15)}}]
+
+
+Ami.block_device_mappings = property(with_root_size)

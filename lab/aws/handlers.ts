@@ -73,6 +73,14 @@ const overlaying = ({ door: { state }, identities }: Emulator) =>
       )(),
   }) satisfies Partial<Handlers>;
 
+const replacing = ({ door: { rootTasks } }: Emulator) =>
+  ({
+    'image.content': ({ image, content }) => nothing(() => rootTasks?.contents.set(image, content))(),
+    'root-task.plan': (plan) => nothing(() => rootTasks?.plans.push(plan))(),
+    'root-task.list': () => rootTasks?.all ?? [],
+    'root-task.release': nothing(() => rootTasks?.release()),
+  }) satisfies Partial<Handlers>;
+
 const identifying = ({ identities, metadata }: Emulator) =>
   ({
     'identity.set': (identity) =>
@@ -112,6 +120,7 @@ const keeping = ({ door, identities, metadata, ready, stop }: Emulator) =>
       door.faults.clear();
       door.log.clear();
       door.state.clear();
+      door.rootTasks?.clear();
       identities.clear();
       metadata.forget();
       await metadata.open();
@@ -123,6 +132,7 @@ const keeping = ({ door, identities, metadata, ready, stop }: Emulator) =>
 export const handlersOf = (emulator: Emulator): Handlers => ({
   ...observing(emulator),
   ...overlaying(emulator),
+  ...replacing(emulator),
   ...identifying(emulator),
   ...keeping(emulator),
 });

@@ -17,6 +17,7 @@ import { Identities } from './metadata/identities.ts';
 import { MetadataServer } from './metadata/server.ts';
 import { presentTags } from './metadata/tags.ts';
 import { type Moto, startMoto } from './moto.ts';
+import { RootTasks } from './root-volumes/tasks.ts';
 import { RunCommand } from './run-command/service.ts';
 import type { Settings } from './settings.ts';
 
@@ -77,17 +78,47 @@ function commandsOn(bed: string, identities: Identities): () => Promise<RunComma
   };
 }
 
+function rootTasksOn(
+  bed: string | undefined,
+  identities: Identities,
+  { moto, state, log }: Required<Pick<Door, 'moto' | 'state' | 'log'>>,
+): RootTasks {
+  const identityOf = (instance: string) => identities.all().find(({ id }) => id === instance);
+  return new RootTasks({
+    moto,
+    machineOf: async (instance) => {
+      const identity = identityOf(instance);
+      if (bed === undefined || identity === undefined) return undefined;
+      return (await import('./root-volumes/bed-machines.ts')).machineIn(bed, identity);
+    },
+    show: (instance, image) => {
+      state.images.set(instance, image);
+      const identity = identityOf(instance);
+      if (identity !== undefined) identities.set({ ...identity, image });
+    },
+    onBug: (error) =>
+      log.unknown({
+        service: 'ec2',
+        action: 'CreateReplaceRootVolumeTask',
+        host: 'bed',
+        because: String(error),
+      }),
+  });
+}
+
 async function main(settings: Settings): Promise<void> {
   const socket = join(settings.directory, socketName);
   const moto = await motoOf(settings);
   const link = moto && new MotoLink(moto, settings.moto?.port !== 0);
   await link?.reset();
   const identities = new Identities();
+  const state = new DoorState();
+  const log = new CallLog();
   const door: Door = {
-    state: new DoorState(),
+    state,
     faults: new FaultRegistry(),
-    log: new CallLog(),
-    ...(link && { moto: link }),
+    log,
+    ...(link && { moto: link, rootTasks: rootTasksOn(settings.bed, identities, { moto: link, state, log }) }),
     ...(settings.bed !== undefined && { commands: commandsOn(settings.bed, identities) }),
   };
   const parts = { identities, faults: door.faults, log: door.log, tagsOf: presentTags(door) };

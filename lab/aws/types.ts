@@ -3,6 +3,7 @@
 import type { ChildProcess } from 'node:child_process';
 
 import type { Announced } from './metadata/identities.ts';
+import type { RootVolumes } from './root-volumes/types.ts';
 import type { KeptCommand } from './run-command/service.ts';
 import type { Clients } from './world/clients.ts';
 
@@ -195,6 +196,8 @@ export interface LifecycleRecord {
 export interface Account {
   /** Group → the preferences of its last instance refresh. */
   readonly refreshes?: { readonly [group: string]: { readonly [preference: string]: number } };
+  /** Group → the status of that refresh, such as InProgress. Default: Successful. */
+  readonly refreshStatus?: { readonly [group: string]: string };
   /** EC2 fails each call that names an instance there, and DescribeInstances also when it names none. */
   readonly disrupted?: { readonly zone: string; readonly silent?: boolean };
   /** It has as many parameters of these tiers as it may. */
@@ -211,11 +214,14 @@ export interface Account {
 export interface World {
   /** For what has no method here. Their calls meet no policy and no fault. */
   readonly clients: Clients;
+  readonly rootVolumes: RootVolumes;
   createGroup(spec: GroupSpec): Promise<Group>;
   deleteGroup(name: string): Promise<void>;
   /** The group as it stands now (after `restore` or `attachAws`, say), with the instances made by us. */
   group(name: string): Promise<Group>;
   setDesired(group: string, desired: number): Promise<void>;
+  /** The group launches from a new version of its launch template with this image, as after Terraform's apply. */
+  setLaunchImage(group: string, image: string): Promise<void>;
   addInstance(group: string, spec: InstanceSpec): Promise<Instance>;
   /** Of no group yet. */
   runInstance(spec: InstanceSpec): Promise<Instance>;

@@ -1,9 +1,9 @@
 /** A bed: hosts, network and helpers under one name, made and ended together. */
 
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { spawnWith } from './enter.ts';
-import { discardHost, findHosts, layOutHost, type Roster } from './hosts.ts';
+import { discardHost, findHosts, layOutHost, type Roster, rosterOf } from './hosts.ts';
 import { bedBegan, bedEnds } from './last-lines.ts';
 import { launchArgv } from './launch.ts';
 import {
@@ -14,6 +14,7 @@ import {
   namespaceOf,
   setPartition,
 } from './netns.ts';
+import { formerJournals, replaceRoot } from './new-root.ts';
 import { compileCache } from './paths.ts';
 import { newRecord, type Pair, processFolder, readRecord, stateOf, writeRecord } from './record.ts';
 import { run } from './run.ts';
@@ -59,20 +60,23 @@ const keepJournals = async ({ record, hosts }: Roster): Promise<void> => {
   if (folder === undefined) return;
   const kept = join(folder, `${record.name}-${Date.now()}`);
   mkdirSync(kept, { recursive: true });
-  for (const host of hosts.values())
-    writeFileSync(join(kept, `${host.name}.log`), await host.journal().catch(String));
+  for (const host of hosts.values()) {
+    const former = join(host.root, '..', formerJournals);
+    const earlier = existsSync(former) ? readFileSync(former, 'utf8') : '';
+    writeFileSync(join(kept, `${host.name}.log`), earlier + (await host.journal().catch(String)));
+  }
 };
 
 const toBed = (roster: Roster): Bed => {
-  const { name, directory } = roster.record;
+  const { name, directory, image } = roster.record;
   const setCut = (cut: readonly Pair[]): Promise<void> => {
-    roster.record = { ...roster.record, cut };
-    writeRecord(roster.record);
+    writeRecord({ ...roster.record, cut });
     return setPartition(name, cut);
   };
   return {
     name,
     directory,
+    image,
     address: bridgeAddress,
     namespace: namespaceOf(name),
     get hosts() {
@@ -81,6 +85,7 @@ const toBed = (roster: Roster): Bed => {
     host: (wanted) => hostNamed(roster, wanted),
     addHost: (spec) => layOutHost(roster, spec),
     removeHost: (host) => discardHost(roster, host),
+    replaceRoot: (host, root) => replaceRoot(roster, hostNamed(roster, host), root),
     bootAll: async (until) =>
       void (await Promise.all([...roster.hosts.values()].map((host) => host.boot(until)))),
     spawnInNamespace: spawner(roster),
@@ -134,7 +139,7 @@ export const createBed = async (options: BedOptions): Promise<Bed> => {
     mkdirSync(record.directory, { recursive: true });
     await createNamespace(name);
   });
-  const roster: Roster = { record, hosts: new Map() };
+  const roster = rosterOf(record);
   bedBegan(roster);
   return toBed(roster);
 };
@@ -143,7 +148,7 @@ export const createBed = async (options: BedOptions): Promise<Bed> => {
 export const attachBed = (name: string): Bed => {
   const record = readRecord(name);
   if (record === undefined) throw new Error(`no bed ${name} (${stateOf(name)}). Remedy: npm run bed -- up`);
-  const roster: Roster = { record, hosts: new Map() };
+  const roster = rosterOf(record);
   findHosts(roster);
   return toBed(roster);
 };

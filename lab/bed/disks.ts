@@ -12,6 +12,7 @@ import {
   deviceOf,
   fillVolume,
   fillVolumeTo,
+  formatVolume,
   freeVolume,
   mountVolume,
   resumeVolume,
@@ -126,8 +127,14 @@ export const unmountDisks = async (disks: Disks): Promise<void> => {
   await Promise.all(volumesOf(disks).map(unmountVolume));
 };
 
-/** After `cutDisks` and the host's end: ext4 replays its journal. What else is mounted in the root, as by NFS, stays. */
-export const recoverDisks = async (disks: Disks): Promise<void> => {
+/** For disks that are not mounted: the root's becomes blank, and those attached at these paths are gone. */
+export const discardRoot = async (disks: Disks, parts: readonly string[]): Promise<void> => {
+  for (const path of ['/', ...parts]) rmSync(`${volumeAt(disks.folder, path)}.img`, { force: true });
+  await formatVolume(volumeAt(disks.folder, '/'), rootMb);
+};
+
+/** Mounts all disks of a host that is off anew. What else is mounted in the root, as by NFS, stays. */
+export const remountDisks = async (disks: Disks, between?: () => Promise<void>): Promise<void> => {
   const { folder, overlay } = disks;
   const attached = pathsOf(disks).slice(1);
   const shared = mountsBelow(overlay.merged)
@@ -136,13 +143,21 @@ export const recoverDisks = async (disks: Disks): Promise<void> => {
   const aside = (path: string): string => join(folder, 'aside', encodeURIComponent(path));
   for (const path of shared) await bind(join(overlay.merged, path), aside(path));
   await unmountDisks(disks);
+  await between?.();
   await Promise.all(volumesOf(disks).map(mountVolume));
   await mountOverlay(overlay);
-  for (const path of attached) await bind(join(volumeAt(folder, path), 'files'), join(overlay.merged, path));
+  for (const path of pathsOf(disks).slice(1))
+    await bind(join(volumeAt(folder, path), 'files'), join(overlay.merged, path));
   for (const path of shared) {
     await bind(aside(path), join(overlay.merged, path));
     await unmountEverywhere(aside(path));
   }
+};
+
+/** After `cutDisks` and the host's end: ext4 replays its journal. */
+export const recoverDisks = async (disks: Disks): Promise<void> => {
+  const { folder, overlay } = disks;
+  await remountDisks(disks);
   // A full disk may have no room for it.
   const putBack = 'test -d "$0" && rm -rf "$1" && cp -a "$0" "$1"';
   await run(['sh', '-c', putBack, join(folder, 'journal'), join(overlay.merged, journal)]);

@@ -6,34 +6,47 @@ import { createHost } from './host.ts';
 import { layOut } from './layout.ts';
 import type { Machine } from './machine.ts';
 import type { BedRecord, HostRecord } from './record.ts';
-import { hostProcess, writeRecord } from './record.ts';
+import { hostProcess, readRecord, writeRecord } from './record.ts';
 import type { Host, HostSpec } from './types.ts';
 
-/** The bed's record in this process, and the hosts made from it. */
+/** The bed's record, and the hosts that this process made from it. */
 export interface Roster {
-  record: BedRecord;
+  readonly record: BedRecord;
   readonly hosts: Map<string, Host>;
 }
 
+/** The record is read at each use, because another process may have given a host a new root. */
+export const rosterOf = (first: BedRecord): Roster => {
+  let last = first;
+  return {
+    get record() {
+      const found = readRecord(first.name);
+      if (found?.owner.pid === first.owner.pid) last = found;
+      return last;
+    },
+    hosts: new Map(),
+  };
+};
+
 const machineOf = (roster: Roster, host: HostRecord): Machine => {
   const { folder, overlay } = disksOf(roster.record, host);
+  // A save, a capture or a new root changes the layers of a host that callers still hold.
+  const present = (): HostRecord => roster.record.hosts.find(({ name }) => name === host.name) ?? host;
   return {
     bed: roster.record.name,
-    host,
+    get host() {
+      return present();
+    },
     root: overlay.merged,
     console: join(folder, 'console.log'),
-    // A save or a capture puts a layer below a host that callers still hold.
     get disks() {
-      const { record } = roster;
-      return disksOf(record, record.hosts.find(({ name }) => name === host.name) ?? host);
+      return disksOf(roster.record, present());
     },
   };
 };
 
-export const setHosts = (roster: Roster, hosts: readonly HostRecord[]): void => {
-  roster.record = { ...roster.record, hosts };
-  writeRecord(roster.record);
-};
+export const setHosts = (roster: Roster, hosts: readonly HostRecord[]): void =>
+  writeRecord({ ...roster.record, hosts });
 
 /** Makes the host known; its record is written before its disk is mounted. */
 export const mountHost = async (roster: Roster, host: HostRecord): Promise<Host> => {

@@ -27,6 +27,13 @@ export interface HostSpec {
   readonly image?: Image;
 }
 
+export interface NewRoot {
+  /** What EC2 calls it. */
+  readonly imageId: string;
+  /** Default: the bed's. */
+  readonly image?: Image | undefined;
+}
+
 export interface BedOptions {
   /** Lower-case letters, digits, dashes; namespace is `hk-<name>`. */
   readonly name: string;
@@ -145,12 +152,19 @@ export interface Bed {
   readonly namespace: string;
   /** For logs and sockets of what belongs to this bed; gone with it. */
   readonly directory: string;
+  /** What its hosts are made from, unless they have their own. */
+  readonly image: Image;
   readonly hosts: readonly Host[];
   host(name: string): Host;
   /** Laid out, not booted. */
   addHost(spec: HostSpec): Promise<Host>;
   /** Killed and its disk thrown away; name and address are free again. */
   removeHost(name: string): Promise<void>;
+  /**
+   * For a host that is off: a blank root, without /var/lib/hostkeel and with a new machine-id. It keeps its address, its other disks
+   * and what it has from its launch, such as the agent's file.
+   */
+  replaceRoot(name: string, root: NewRoot): Promise<void>;
   bootAll(until?: BootUntil): Promise<void>;
   /** Beside the hosts, in the bed's network; ended with the bed, or by the sweep when that was killed. */
   spawnInNamespace(argv: readonly string[], options?: SpawnOptions): ChildProcess;

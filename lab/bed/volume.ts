@@ -27,11 +27,15 @@ export const mountVolume = async (volume: string): Promise<void> => {
   await must(['mount', '-t', 'ext4', '-o', `loop,noinit_itable,${barrier}`, fileOf(volume), volume]);
 };
 
-export const createVolume = async (volume: string, sizeMb: number): Promise<void> => {
+export const formatVolume = async (volume: string, sizeMb: number): Promise<void> => {
   mkdirSync(volume, { recursive: true });
   await must(['truncate', `--size=${sizeMb}M`, fileOf(volume)]);
   const lazily = 'nodiscard,lazy_itable_init=1,lazy_journal_init=1';
   await must(['mkfs.ext4', '-q', '-b', '4096', '-m', '0', '-E', lazily, fileOf(volume)]);
+};
+
+export const createVolume = async (volume: string, sizeMb: number): Promise<void> => {
+  await formatVolume(volume, sizeMb);
   await mountVolume(volume);
 };
 

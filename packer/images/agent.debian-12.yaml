@@ -1,5 +1,6 @@
 # The agent alone, on Debian 12: at its first start it installs what its configuration asks for.
 image: agent
+tags: { server: none, collation: none }
 units:
   enabled: [hostkeel.service]
 kernel:

@@ -1,5 +1,6 @@
 # MariaDB on Debian 13, for `failover: agents`: installed and off. Debian has all its packages, for amd64 and arm64.
 image: mariadb
+tags: { server: mariadb-11.8, collation: none }
 packages:
   - { name: mariadb-server, version: "1:11.8.*" }
   # Copies of the data for new members are made with it.

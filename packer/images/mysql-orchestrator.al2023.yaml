@@ -2,6 +2,7 @@
 # there is. Neither is in Amazon's repositories: give Packer their packages (-var packages=…) or the one that adds a repository
 # with them, or name url and sha256 here.
 image: mysql-orchestrator
+tags: { server: mysql-8.4, collation: none }
 packages:
   - { name: mysql-community-server, version: "8.4.*" }
   # Percona's build, from Percona's repository (percona-release): openark's, named orchestrator, cannot read MySQL 8.4.

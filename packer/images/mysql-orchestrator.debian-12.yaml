@@ -1,5 +1,6 @@
 # MariaDB and Orchestrator on Debian 12: installed and off. Only the agent starts them, once it knows whose data there is.
 image: mysql-orchestrator
+tags: { server: mariadb-10.11, collation: none }
 packages:
   - { name: mariadb-server, version: "1:10.11.*" }
   # Copies of the data for new members are made with it.

@@ -1,6 +1,7 @@
 # Percona Server and Percona's Orchestrator on Debian 12: installed and off. Given to Packer as `specification`, with a source image
 # that has Percona's repository (percona-release setup pdps-8.0).
 image: mysql-orchestrator
+tags: { server: percona-8.0, collation: none }
 packages:
   - { name: percona-server-server, version: "8.0.*" }
   # Any that the repository has; `apt-cache policy percona-orchestrator` tells what to pin.

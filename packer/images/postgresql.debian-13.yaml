@@ -1,5 +1,6 @@
 # PostgreSQL on Debian 13, for a service named db: installed, and without data. Debian has all its packages, for amd64 and arm64.
 image: postgresql
+tags: { server: postgresql-17, collation: glibc-2.41 icu-76 }
 packages:
   - { name: postgresql-17, version: "17.*" }
   - { name: pgbackrest, version: "*" }

@@ -1,6 +1,7 @@
 # Pulsar's distribution and its Java: ZooKeeper, BookKeeper, broker and client in one. The agent writes their units, and
 # starts what the host's configuration asks for.
 image: pulsar-base
+tags: { server: pulsar-4.0, collation: none }
 packages:
   - { name: openjdk-17-jre-headless, version: "17.*" }
 archives:

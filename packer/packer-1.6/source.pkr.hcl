@@ -28,7 +28,7 @@ source "amazon-ebs" "host" {
     volume_type           = "gp3"
     iops                  = 3000
     throughput            = 125
-    volume_size           = 16
+    volume_size           = var.root_volume_size
     encrypted             = true
     delete_on_termination = true
   }

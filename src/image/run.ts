@@ -14,6 +14,7 @@ import { stateHolder } from '../host/state/holder.ts';
 import type { Paths } from '../model/config.ts';
 import { OperatorError } from '../model/errors.ts';
 import { type ImageFinding, type ImageSpec, specPath } from '../model/image.ts';
+import type { ImageTags } from '../model/image-tags.ts';
 import { isEmpty, type Outcome, type Plan } from '../model/plan.ts';
 import { emptyState } from '../model/state.ts';
 import { recordBase } from './base.ts';
@@ -23,6 +24,7 @@ import { loadImage } from './load.ts';
 import { readRecord, recordImage, writeRecord } from './record.ts';
 import { type Remains, scanForRemains } from './scan.ts';
 import { clearTraces, quietShutdown } from './seal.ts';
+import { imageTagsOfHost } from './tags.ts';
 import { type KernelReader, kernelFindings, planFindings, softwareFindings } from './verify.ts';
 
 const identity = (path: string): Promise<string | undefined> =>
@@ -173,6 +175,20 @@ const recorded = async ({ paths, env }: ImageOptions): Promise<ImageSpec> => {
     `${path} does not exist: this image was not built by agent image apply`,
     'name a specification: agent image verify FILE',
   );
+};
+
+/** `release`: this agent's version. */
+export const observeTags = async (
+  release: string,
+  { paths, env, signal }: ImageOptions,
+): Promise<ImageTags> => {
+  if (paths.root !== '/')
+    throw new OperatorError(
+      'unavailable',
+      `the tags are asked of the image's own programs, which do not run below ${paths.root}`,
+      `call the agent in it: systemd-nspawn -D ${paths.root} agent image tags`,
+    );
+  return imageTagsOfHost(createAdapters(paths, env), release, { signal, deadlineMs: 60_000 });
 };
 
 export interface Examined {

@@ -110,6 +110,13 @@ const units = z.strictObject({
 
 const written = z.strictObject({
   image: name('the name of the image'),
+  tags: z
+    .strictObject({
+      server: text('the series of the server, such as postgresql-17, or none'),
+      collation: text('the libraries by which it sorts text, such as glibc-2.41 icu-76, or none'),
+    })
+    .optional()
+    .describe('the values that Packer tags the image with, once `agent image tags` has confirmed them'),
   packages: z.array(packageSpec).prefault([]).describe('packages to install'),
   archives: z
     .array(z.strictObject({ url, sha256, path: absolutePath('where it is unpacked') }))
@@ -137,7 +144,7 @@ const written = z.strictObject({
   kernel: kernel.prefault({}).describe('kernel settings, applied at each boot'),
 });
 
-export const imageSchema = written.transform(({ accepted_findings, ...rest }) => ({
+export const imageSchema = written.transform(({ accepted_findings, tags: _forPacker, ...rest }) => ({
   ...rest,
   acceptedFindings: accepted_findings,
 })) satisfies z.ZodType<ImageSpec>;

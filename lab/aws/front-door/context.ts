@@ -1,4 +1,5 @@
 /** What every part of the front door works with. */
+import type { RootTasks } from '../root-volumes/tasks.ts';
 import type { RunCommand } from '../run-command/service.ts';
 import type { FaultRegistry } from './faults.ts';
 import type { CallLog } from './log.ts';
@@ -10,6 +11,7 @@ export interface Door {
   readonly faults: FaultRegistry;
   readonly log: CallLog;
   readonly moto?: MotoLink;
+  readonly rootTasks?: RootTasks;
   /** Run Command on the present hosts of the bed, if there is one. */
   readonly commands?: () => Promise<RunCommand>;
 }

@@ -15,6 +15,7 @@ import { overlayVersions, parameterRefusal, withTier } from './parameters.ts';
 import { isAllowed, mayDecrypt } from './policy.ts';
 import { describeRefreshes } from './refreshes.ts';
 import { type Answer, type AwsRequest, bed, readRequest, withParams } from './request.ts';
+import { rootVolumeAction } from './root-volumes.ts';
 import { route53Action } from './route53.ts';
 import { resume, shapeJson } from './shape.ts';
 import { asDelivered } from './sns.ts';
@@ -76,7 +77,10 @@ async function goodAnswer(door: Door, original: AwsRequest): Promise<Answer> {
     (await modificationRefusal(door, request)) ??
     (await parameterRefusal(door, request));
   if (refused) return errorAnswer(request, refused);
-  const own = ownAnswer(door, request) ?? (await commandAction(door, request));
+  const own =
+    ownAnswer(door, request) ??
+    (await commandAction(door, request)) ??
+    (await rootVolumeAction(door, request));
   if (own) return own;
   if (xmlLists[request.action]) return listAnswer(door, request, askMoto);
   const answer = await askMoto(door, asDelivered(sized(door, request)));

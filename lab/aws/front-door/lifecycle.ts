@@ -86,6 +86,8 @@ function overlayInstances(root: Element, state: DoorState): void {
       const zone = state.zones.get(textAt(instance, 'instanceId'));
       const placement = child(instance, 'placement');
       if (zone !== undefined && placement) setText(placement, 'availabilityZone', zone);
+      const image = state.images.get(textAt(instance, 'instanceId'));
+      if (image !== undefined) setText(instance, 'imageId', image);
       const gone = state.lifecycle.get(textAt(instance, 'instanceId'))?.gone;
       if (gone || textAt(instance, 'instanceState', 'name') === 'terminated') terminated(instance);
     }

@@ -31,7 +31,7 @@ export const xmlLists: Readonly<Record<string, ListSpec>> = {
   },
 };
 
-const encode = (from: number): string => Buffer.from(`from:${from}`).toString('base64url');
+export const tokenFor = (from: number): string => Buffer.from(`from:${from}`).toString('base64url');
 
 /** Where the page begins; undefined when the token is none of ours. */
 export function pageStart(request: AwsRequest): number | undefined {
@@ -67,7 +67,7 @@ export function cutPage(action: string, root: Element, from: number, size: numbe
       : list.children;
   list.children = items.slice(from, from + size);
   removeChild(holder, spec.token);
-  if (from + size < items.length) setText(holder, spec.token, encode(from + size));
+  if (from + size < items.length) setText(holder, spec.token, tokenFor(from + size));
 }
 
 /** Joins moto's next page into the first one. */

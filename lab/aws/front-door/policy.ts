@@ -3,7 +3,7 @@ import { presentTags } from '../metadata/tags.ts';
 import type { IamPolicy } from '../types.ts';
 import { callerName, callerPolicy } from './callers.ts';
 import type { Door } from './context.ts';
-import { type AwsRequest, listParam, param } from './request.ts';
+import { type AwsRequest, listParam, param, specifiedTags } from './request.ts';
 import { changesIn } from './route53.ts';
 
 /** What AWS would hold against the policy: the resource that the call names, and the values of condition keys. */
@@ -84,11 +84,11 @@ const contextOf = async (door: Door, request: AwsRequest): Promise<Context> => {
     const resource = arn(service, `table/${param(request, 'TableName')}`);
     return { resource, keys: { 'dynamodb:LeadingKeys': [leadingKey(request)] } };
   }
-  if (action === 'CompleteLifecycleAction' || action === 'RecordLifecycleActionHeartbeat') {
-    const group = `autoScalingGroup:a1b2:autoScalingGroupName/${param(request, 'AutoScalingGroupName')}`;
-    return { resource: arn(service, group), keys: {} };
+  if (service === 'autoscaling' && !action.startsWith('Describe')) {
+    const name = param(request, 'AutoScalingGroupName') ?? param(request, 'Tags.member.1.ResourceId');
+    return { resource: arn(service, `autoScalingGroup:a1b2:autoScalingGroupName/${name}`), keys: {} };
   }
-  return action === 'CreateTags' || action === 'ModifyVolume'
+  return ['CreateTags', 'DeleteTags', 'ModifyVolume'].includes(action)
     ? tagging(door, request)
     : { resource: '*', keys: {} };
 };
@@ -139,10 +139,38 @@ const sending = async (door: Door, { params }: AwsRequest): Promise<readonly Con
   return [ofDocument(text(params['DocumentName'])), ...(await Promise.all(ids.map(onInstance)))];
 };
 
+/** The right is needed for the instance, the image, and the two resources that it makes. Tags on those need ec2:CreateTags. */
+const mayReplaceRoot = async (door: Door, request: AwsRequest, policy: IamPolicy): Promise<boolean> => {
+  const existing = async (resource: string, id: string): Promise<Context> => {
+    const tags = Object.entries(await presentTags(door)({ id, tags: {} }));
+    const keys = ['ec2:ResourceTag', 'aws:ResourceTag'].flatMap((prefix) =>
+      tags.map(([key, value]) => [`${prefix}/${key}`, [value]] as const),
+    );
+    return { resource: `${resource}/${id}`, keys: Object.fromEntries(keys) };
+  };
+  const made = ['replace-root-volume-task', 'volume'].map((type): Context => {
+    const tags = Object.entries(specifiedTags(request, type));
+    const asked = Object.fromEntries(tags.map(([key, value]) => [`aws:RequestTag/${key}`, [value]]));
+    return { resource: arn('ec2', `${type}/*`), keys: { ...asked, 'aws:TagKeys': tags.map(([key]) => key) } };
+  });
+  const image = param(request, 'ImageId');
+  const named = [
+    await existing(arn('ec2', 'instance'), param(request, 'InstanceId') ?? ''),
+    ...(image === undefined ? [] : [await existing('arn:aws:ec2:eu-west-1::image', image)]),
+  ];
+  const mayTag = ({ resource, keys }: Context): boolean =>
+    keys['aws:TagKeys']?.length === 0 ||
+    allows(policy, 'ec2:CreateTags', { resource, keys: { ...keys, 'ec2:CreateAction': [request.action] } });
+  return (
+    [...named, ...made].every((one) => allows(policy, `ec2:${request.action}`, one)) && made.every(mayTag)
+  );
+};
+
 /** Without a policy everything is allowed. Nobody needs a right to ask who they are. */
 export const isAllowed = async (door: Door, request: AwsRequest): Promise<boolean> => {
   const policy = callerPolicy(request, door.state);
   if (policy === undefined || request.action === 'GetCallerIdentity') return true;
+  if (request.action === 'CreateReplaceRootVolumeTask') return mayReplaceRoot(door, request, policy);
   const { Names } = request.params;
   // A call that names several parameters needs the right for each.
   const parts = Array.isArray(Names) ? Names.map((Name) => ({ ...request, params: { Name } })) : [request];

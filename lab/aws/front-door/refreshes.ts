@@ -4,11 +4,18 @@ import type { DoorState } from './state.ts';
 import { element, xmlAnswer } from './xml.ts';
 
 export const describeRefreshes = (request: AwsRequest, { account }: DoorState): Answer => {
-  const last = account.refreshes?.[param(request, 'AutoScalingGroupName') ?? ''];
+  const group = param(request, 'AutoScalingGroupName') ?? '';
+  const last = account.refreshes?.[group];
+  const status = account.refreshStatus?.[group];
   const preferences = Object.entries(last ?? {}).map(([name, value]) => element(name, String(value)));
-  const refresh = element('member', [element('Status', 'Successful'), element('Preferences', preferences)]);
+  const refresh = element('member', [
+    element('InstanceRefreshId', '08b91cf7-8fa6-48af-b6a6-d227f40f1b9b'),
+    element('AutoScalingGroupName', group),
+    element('Status', status ?? 'Successful'),
+    element('Preferences', preferences),
+  ]);
   const result = element('DescribeInstanceRefreshesResult', [
-    element('InstanceRefreshes', last ? [refresh] : []),
+    element('InstanceRefreshes', last || status ? [refresh] : []),
   ]);
   return xmlAnswer(element('DescribeInstanceRefreshesResponse', [result]));
 };

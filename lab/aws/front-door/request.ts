@@ -138,5 +138,16 @@ export function listParam(request: AwsRequest, name: string): readonly string[] 
   return found.sort((a, b) => a.index - b.index).map((f) => f.value);
 }
 
+/** What the call's TagSpecifications give to a new resource of this type. */
+export function specifiedTags({ params }: AwsRequest, type: string): Readonly<Record<string, string>> {
+  const pairs = Object.entries(params).flatMap(([name, key]) => {
+    const [, specification, tag] = /^(TagSpecification\.\d+)\.(Tag\.\d+)\.Key$/.exec(name) ?? [];
+    return params[`${specification}.ResourceType`] === type
+      ? [[String(key), String(params[`${specification}.${tag}.Value`] ?? '')]]
+      : [];
+  });
+  return Object.fromEntries(pairs);
+}
+
 /** Calls from here are the test's own seeding: no faults, no log. */
 export const bed = 'bed';

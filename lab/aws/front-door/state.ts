@@ -24,6 +24,7 @@ export interface SavedState {
   readonly desired: Readonly<Record<string, number>>;
   readonly forgotten: readonly string[];
   readonly synthetic: Readonly<Record<string, number>>;
+  readonly images?: Readonly<Record<string, string>>;
   readonly hostedZones?: Readonly<Record<string, readonly Element[]>>;
 }
 
@@ -37,6 +38,8 @@ export class DoorState {
   readonly pageSizes = new Map<string, number>();
   /** Instance → zone, where it is another than that of its subnet. */
   readonly zones = new Map<string, string>();
+  /** Instance → image, where its root volume was replaced. */
+  readonly images = new Map<string, string>();
   /** Id → its record sets, in Route 53's order. */
   readonly hostedZones = new Map<string, readonly Element[]>();
   /** By access key. */
@@ -53,6 +56,7 @@ export class DoorState {
       desired: Object.fromEntries(this.desired),
       forgotten: [...this.forgotten],
       synthetic: Object.fromEntries(this.synthetic),
+      images: Object.fromEntries(this.images),
       hostedZones: Object.fromEntries(this.hostedZones),
     };
   }
@@ -62,6 +66,7 @@ export class DoorState {
     for (const entry of saved.lifecycle) this.lifecycle.set(entry.instance, entry);
     for (const [group, count] of Object.entries(saved.desired)) this.desired.set(group, count);
     for (const [id, sets] of Object.entries(saved.hostedZones ?? {})) this.hostedZones.set(id, sets);
+    for (const [id, image] of Object.entries(saved.images ?? {})) this.images.set(id, image);
     for (const id of saved.forgotten) this.forgotten.add(id);
     for (const [group, size] of Object.entries(saved.synthetic)) this.synthetic.set(group, size);
   }
@@ -74,6 +79,7 @@ export class DoorState {
       this.synthetic,
       this.pageSizes,
       this.zones,
+      this.images,
       this.hostedZones,
       this.users,
       this.authors,

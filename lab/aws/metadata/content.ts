@@ -1,5 +1,5 @@
 /** What an instance may read about itself. */
-import type { Announced, InstanceIdentity } from './identities.ts';
+import { type Announced, type InstanceIdentity, launchImage } from './identities.ts';
 
 export type Tree = { readonly [name: string]: string | Tree };
 
@@ -23,7 +23,7 @@ const document = (i: InstanceIdentity): string =>
     accountId: '123456789012',
     architecture: 'x86_64',
     availabilityZone: i.zone,
-    imageId: 'ami-0d1a6e8f2b7c94a02',
+    imageId: i.image ?? launchImage,
     instanceId: i.id,
     instanceType: 't3.medium',
     privateIp: i.address,
@@ -54,7 +54,7 @@ const announcements = ({ spot, events = [] }: Announced = {}): Tree => {
 /** Everything below /latest/. */
 export const contentOf = (i: InstanceIdentity, tags: Readonly<Record<string, string>>): Tree => ({
   'meta-data': {
-    'ami-id': 'ami-0d1a6e8f2b7c94a02',
+    'ami-id': i.image ?? launchImage,
     autoscaling: { 'target-lifecycle-state': i.targetState },
     ...announcements(i.announced),
     hostname: hostname(i),

@@ -10,11 +10,16 @@ export interface Announced {
   }[];
 }
 
+/** What the instances of tests are launched from. */
+export const launchImage = 'ami-0d1a6e8f2b7c94a02';
+
 export interface InstanceIdentity {
   readonly id: string;
   readonly address: string;
   readonly source: string;
   readonly zone: string;
+  /** Default: `launchImage`. */
+  readonly image?: string;
   readonly targetState: string;
   readonly announced?: Announced;
   readonly tagsShown: boolean;

@@ -7,8 +7,11 @@ import {
   DescribeAutoScalingGroupsCommand,
   DescribeAutoScalingInstancesCommand,
   DetachInstancesCommand,
+  UpdateAutoScalingGroupCommand,
 } from '@aws-sdk/client-auto-scaling';
 import {
+  CreateLaunchTemplateCommand,
+  CreateLaunchTemplateVersionCommand,
   CreateTagsCommand,
   DeleteTagsCommand,
   DescribeTagsCommand,
@@ -18,6 +21,7 @@ import {
   TerminateInstancesCommand,
 } from '@aws-sdk/client-ec2';
 import type { Control } from '../control-client/send.ts';
+import { launchImage } from '../metadata/identities.ts';
 import type { Group, GroupSpec, Instance, InstanceSpec } from '../types.ts';
 import type { Clients } from './clients.ts';
 import { subnetFor } from './network.ts';
@@ -30,8 +34,6 @@ export interface Maker {
   readonly loopback: boolean;
 }
 
-const image = 'ami-0d1a6e8f2b7c94a02';
-
 /** Loopback addresses from 127.0.0.11 on stand for instances. */
 async function freeSource({ control }: Maker): Promise<string> {
   const taken = new Set((await control.send('identity.list', null)).map((i) => i.source));
@@ -39,7 +41,7 @@ async function freeSource({ control }: Maker): Promise<string> {
   throw new Error('all loopback addresses stand for instances already');
 }
 
-const tagList = (tags: Readonly<Record<string, string>>) =>
+export const tagList = (tags: Readonly<Record<string, string>>) =>
   Object.entries(tags).map(([Key, Value]) => ({ Key, Value }));
 
 /** Of no group yet. */
@@ -49,7 +51,7 @@ export async function runInstance(maker: Maker, spec: InstanceSpec): Promise<Ins
   const specifications =
     Object.keys(tags).length === 0 ? [] : [{ ResourceType: 'instance' as const, Tags: tagList(tags) }];
   const run = new RunInstancesCommand({
-    ImageId: image,
+    ImageId: launchImage,
     InstanceType: 't3.medium',
     MinCount: 1,
     MaxCount: 1,
@@ -109,7 +111,7 @@ export async function createGroup(maker: Maker, spec: GroupSpec): Promise<Group>
     .send(
       new CreateLaunchConfigurationCommand({
         LaunchConfigurationName: launch,
-        ImageId: image,
+        ImageId: launchImage,
         InstanceType: 't3.medium',
       }),
     )
@@ -139,6 +141,23 @@ export async function createGroup(maker: Maker, spec: GroupSpec): Promise<Group>
   for (const instance of spec.instances) instances.push(await addInstance(maker, spec.name, instance));
   const { arn } = await describeGroup(maker, spec.name);
   return { name: spec.name, arn, instances };
+}
+
+export async function setLaunchImage({ clients }: Maker, group: string, ImageId: string): Promise<void> {
+  const template = {
+    LaunchTemplateName: `${group}-launch`,
+    LaunchTemplateData: { ImageId, InstanceType: 't3.medium' as const },
+  };
+  await clients.ec2.send(new CreateLaunchTemplateCommand(template)).catch((error: Error) => {
+    if (!error.name.includes('AlreadyExists')) throw error;
+    return clients.ec2.send(new CreateLaunchTemplateVersionCommand(template));
+  });
+  await clients.autoscaling.send(
+    new UpdateAutoScalingGroupCommand({
+      AutoScalingGroupName: group,
+      LaunchTemplate: { LaunchTemplateName: template.LaunchTemplateName, Version: '$Latest' },
+    }),
+  );
 }
 
 /** After its hook the front door shows it in no group. For moto it is still a member, which moto would replace. */

@@ -13,6 +13,7 @@ import {
   type Maker,
   removeTags,
   runInstance,
+  setLaunchImage,
   setTag,
   showGroup,
   start,
@@ -20,6 +21,7 @@ import {
   tagsOf,
   terminate,
 } from './groups.ts';
+import { rootVolumesOf } from './root-volumes.ts';
 
 type Overlays = Pick<
   World,
@@ -76,6 +78,8 @@ export function makeWorld(control: Control, ready: Ready): World {
   const maker: Maker = { clients, control, metadataEndpoint, loopback };
   return {
     clients,
+    rootVolumes: rootVolumesOf(maker),
+    setLaunchImage: (group, image) => setLaunchImage(maker, group, image),
     createGroup: (spec) => createGroup(maker, spec),
     group: (name) => showGroup(maker, name),
     deleteGroup: (name) => deleteGroup(maker, name),
