@@ -52,6 +52,7 @@ import { Upgrade } from './operations/upgrade.ts';
 import { Reloads } from './reloads.ts';
 import { hookIntakeOf, roleHooksOf } from './roles.ts';
 import { ConfigurationWatch, type ConfigurationWatchDeps } from './rollout/watch.ts';
+import { RootReplacement, type RootReplacementDeps } from './root/replacement.ts';
 import { DataSize } from './status/data-size.ts';
 import { ImageCheck, imageCheckFile } from './status/image.ts';
 import { type OverviewReader, type OverviewReaderDeps, overviewViewOf } from './status/overview.ts';
@@ -69,6 +70,7 @@ export interface DaemonDeps
   extends Pick<LoopParts, 'assemble'>,
     Pick<ConfigurationWatchDeps, 'stored'>,
     Pick<CloudWatchSenderDeps, 'putMetrics'>,
+    Pick<RootReplacementDeps, 'savedState'>,
     Pick<EventsDeps, 'repairs'> {
   readonly clock: Clock;
   readonly log: Log;
@@ -183,12 +185,14 @@ const loopDepsOf = (
     overviews,
     termination,
     maintenance,
+    root,
   }: {
     alerts: Alerts;
     imageCheck: ImageCheck;
     overviews: OverviewReader;
     termination: TerminationSwitchover;
     maintenance: RestartSwitchover;
+    root: RootReplacement;
   },
 ): Omit<LoopDeps, 'wakeups' | 'supervision' | 'takeHooks'> => ({
   clock,
@@ -204,6 +208,7 @@ const loopDepsOf = (
     checkFencingSetup({ board, agent }, missingCloser).catch(() => undefined);
     termination.check(snapshot.facts);
     void maintenance.check(snapshot);
+    root.tend();
     return ended(snapshot);
   },
   present: () => ({ config: agent.config, cycle: agent }),
@@ -271,6 +276,13 @@ export const runDaemon = async (deps: DaemonDeps, signal: AbortSignal): Promise<
     requester,
     due: () => configured.rollout?.dueRestart,
   });
+  const root = new RootReplacement({
+    ...deps,
+    wakeups,
+    files: deps.service.files,
+    overview: () => overviews.read(),
+    cycle: controls.cycle,
+  });
   const listeners = await openListeners(
     {
       api: agent.config.api,
@@ -283,6 +295,7 @@ export const runDaemon = async (deps: DaemonDeps, signal: AbortSignal): Promise<
       configuration,
       alerts,
       upgrade,
+      root,
       services: serviceControlOf({ ...deps, board, wakeups, cycle: controls.cycle }),
       beforeShutdown: () =>
         beforeShutdown({ ...controls, requester, clock, notices, wakeups, facts: () => agent.facts }),
@@ -292,7 +305,7 @@ export const runDaemon = async (deps: DaemonDeps, signal: AbortSignal): Promise<
     copiesOf({ agent, log, keys: () => view.peerKey()?.copyKeys() ?? [] }),
   );
   const cycles = new Loop({
-    ...loopDepsOf(deps, board, { alerts, imageCheck, overviews, termination, maintenance }),
+    ...loopDepsOf(deps, board, { alerts, imageCheck, overviews, termination, maintenance, root }),
     wakeups,
     supervision,
     takeHooks,

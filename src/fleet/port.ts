@@ -78,6 +78,45 @@ export interface Forwarding {
   end(): Promise<void>;
 }
 
+export interface Group {
+  readonly name: string;
+  readonly desired: number;
+  /** `state`: its lifecycle state, such as `InService`. */
+  readonly instances: readonly { readonly id: string; readonly state: string }[];
+  readonly suspended: readonly string[];
+  readonly tags: ReadonlyMap<string, string>;
+  /** What it would launch now; undefined if that is not one image of a launch template. */
+  readonly image: string | undefined;
+  readonly isRefreshing: boolean;
+}
+
+/** What EC2 compares when it replaces a root volume. */
+export interface Root {
+  readonly architecture: string;
+  readonly gib: number;
+}
+
+export interface RootTask {
+  readonly id: string;
+  /** `pending`, `in-progress`, `succeeded`, `failing`, `failed`, `failing-detached` or `failed-detached`. */
+  readonly state: string;
+  readonly image: string | undefined;
+}
+
+/** What `agent fleet image` asks of EC2 and Auto Scaling. */
+export interface Roots {
+  group(name: string): Promise<Group | undefined>;
+  /** Without a value, the tag is deleted. Instances do not inherit it. */
+  tagGroup(name: string, key: string, value: string | undefined): Promise<void>;
+  suspend(name: string, processes: readonly string[]): Promise<void>;
+  resume(name: string, processes: readonly string[]): Promise<void>;
+  image(id: string): Promise<(Image & Root) | undefined>;
+  rootOf(instance: string): Promise<Root>;
+  /** Reboots the instance onto a new root volume, and deletes the old one. Returns the task's id. */
+  replace(instance: string, image: string): Promise<string>;
+  newestTask(instance: string): Promise<RootTask | undefined>;
+}
+
 export interface Cloud {
   readonly region: string;
   identity(): Promise<{ readonly account: string; readonly arn: string }>;
@@ -96,6 +135,7 @@ export interface Cloud {
   /** The first 24,000 characters of stdout, and 8,000 of stderr. */
   output(command: string, id: string): Promise<{ readonly stdout: string; readonly stderr: string }>;
   cancel(command: string, ids: readonly string[]): Promise<void>;
+  roots(): Promise<Roots>;
   bucket(name: string, folder: string): Promise<Bucket>;
   /** Starts a session whose connections the instance makes to that address and port. */
   forward(id: string, address: string, port: number): Promise<Forwarding>;

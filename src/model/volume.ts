@@ -26,3 +26,6 @@ export interface Disk {
 
 /** Hosts may modify only the volumes that name their group in this tag. */
 export const volumeTag = 'hostkeel:group';
+
+/** A directory on the same file system as one of these has no volume of its own. /var is often a partition. */
+export const systemPaths: readonly string[] = ['/', '/var', '/var/lib'];

@@ -69,6 +69,12 @@ const actions: { readonly [verb: string]: Action } = {
     takesArguments: true,
     load: async () => (await import('./fleet/rolling.ts')).run,
   },
+  image: {
+    summary: 'give the hosts of a group a new image one at a time, and keep their data',
+    usage: '--group NAME [--to IMAGE] [--dry-run] [--timeout 10m] [--discard SERVICE]… [--downtime]',
+    options: 'group to dry-run timeout interval discard downtime new-configuration delivery-timeout',
+    load: async () => (await import('./fleet/image.ts')).run,
+  },
 };
 
 const options: readonly OptionSpec[] = [
@@ -98,6 +104,16 @@ const options: readonly OptionSpec[] = [
   flag('resume', 'with rolling: continue an unfinished roll'),
   flag('anew', 'with rolling: discard an unfinished roll, and start again on all hosts'),
   flag('no-switchover', "with rolling: do not switch over before the primary's turn"),
+  valued('group', 'NAME', 'with image: the Auto Scaling group; default HOSTKEEL_GROUP'),
+  valued('to', 'IMAGE', "with image: the id of the new image; default that of the group's launch template"),
+  flag('dry-run', 'with image: check the image and every host, and change nothing'),
+  repeated(
+    'discard',
+    'SERVICE',
+    'with image: give up the data that this described service has on root volumes',
+  ),
+  flag('downtime', 'with image: also reboot a host that clients cannot do without'),
+  flag('new-configuration', 'with image: go on although hosts return with another configuration'),
 ];
 
 /** A full or read-only disk on the operator's machine is no bug. */

@@ -76,7 +76,7 @@ export const command: Command = {
     '--ssm-agent',
     '--look --group NAME… --account ID [--region REGION]',
     '--look-document',
-    '--fleet [--select TAG=VALUE]… [--bucket NAME] [--region REGION]',
+    '--fleet [--select TAG=VALUE]… [--bucket NAME] [--group NAME]… [--region REGION]',
   ],
   about:
     'Derives the policy offline from the configuration. The output is the policy document:\n' +
@@ -86,7 +86,11 @@ export const command: Command = {
   options: [
     valued('profile', 'PROFILE', 'cover only the services with this profile, such as mysql'),
     valued('region', 'REGION', 'limit the policy to this region; default any'),
-    repeated('group', 'NAME', "for tags and hooks; default this host's, or the cluster's name"),
+    repeated(
+      'group',
+      'NAME',
+      "for tags and hooks; default this host's, or the cluster's name; with --fleet: allow new images",
+    ),
     repeated('set', 'NAME=VALUE', 'the value of a reference, such as instance.tags.Team=data'),
     flag('doctor', 'also let agent doctor read the group, balancer and bucket'),
     flag('compact', 'print the policy for an operator who runs agent compact'),

@@ -79,6 +79,7 @@ const act = async (ctx: CommandContext, log: Log): Promise<void> => {
         agent,
         assemble: (signal) => agent.assembly(signal),
         state,
+        savedState: opened.savedState,
         own,
         service: adapters,
         poolers: opened.poolers,

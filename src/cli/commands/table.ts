@@ -212,6 +212,11 @@ export const table: readonly CommandEntry[] = [
     },
     { name: 'image', summary: 'build, verify and seal a machine image', load: () => import('./image.ts') },
     {
+      name: 'root',
+      summary: 'prepare this host for a new root volume',
+      load: () => import('./root.ts'),
+    },
+    {
       name: 'iam-policy',
       summary: 'print the least-privilege IAM policy for hosts or operators',
       portable: true,

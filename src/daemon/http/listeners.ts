@@ -9,6 +9,7 @@ import { spoolOf } from '../../host/jobs/folder.ts';
 import { launchUnit } from '../../host/jobs/start.ts';
 import type { ApiConfig } from '../../model/config.ts';
 import type { InForce } from '../../model/in-force.ts';
+import type { RootReport, RootRequest } from '../../model/root-replacement.ts';
 import type { UpgradeReport, UpgradeRequest } from '../../model/upgrade.ts';
 import type { NotifyReport } from '../../status/alerts/messages.ts';
 import type { ServiceReport } from '../../status/reports/service.ts';
@@ -100,6 +101,29 @@ const upgradeRoutes = (control: UpgradeControl): Routes => ({
   },
 });
 
+export interface RootControl {
+  check(request: RootRequest): Promise<RootReport>;
+  prepare(request: RootRequest): Promise<RootReport>;
+  cancel(): Promise<RootReport>;
+}
+
+const rootRoutes = (control: RootControl): Routes => {
+  const route =
+    (verb: keyof RootControl) =>
+    ({ query }: RouteRequest) =>
+      controlAnswer(() =>
+        control[verb]({
+          discards: query.getAll('discard'),
+          downtime: query.has('downtime'),
+          forced: query.has('force'),
+        }),
+      );
+  return {
+    get: { '/root/check': route('check') },
+    post: { '/root/prepare': route('prepare'), '/root/cancel': route('cancel') },
+  };
+};
+
 /** `beforeShutdown` and `beforeStop` resolve to the reason why the host's shutdown, or its server's stop, may proceed. */
 type SocketControl = Control & {
   readonly beforeShutdown?: () => Promise<string>;
@@ -108,6 +132,7 @@ type SocketControl = Control & {
   readonly services?: ServiceControl;
   readonly alerts?: { report(sendsTest: boolean): Promise<NotifyReport> };
   readonly upgrade?: UpgradeControl;
+  readonly root?: RootControl;
 };
 
 export interface Listeners {
@@ -140,17 +165,26 @@ const openSocket = async (
   const stop = () => controlAnswer(async () => ({ because: await control.beforeStop?.() }));
   const services = control.services && serviceRoutes(control.services);
   const upgrade = control.upgrade && upgradeRoutes(control.upgrade);
+  const root = control.root && rootRoutes(control.root);
   const notify = (sendsTest: boolean) => () => controlAnswer(async () => control.alerts?.report(sendsTest));
   const files = control.configuration && configurationRoutes(control.configuration);
   const server = listenerFor(
     {
-      get: { ...get, ...files?.get, ...services?.get, '/notify': notify(false), ...upgrade?.get },
+      get: {
+        ...get,
+        ...files?.get,
+        ...services?.get,
+        '/notify': notify(false),
+        ...upgrade?.get,
+        ...root?.get,
+      },
       post: {
         ...post,
         ...files?.post,
         ...services?.post,
         '/notify/test': notify(true),
         ...upgrade?.post,
+        ...root?.post,
         '/before-shutdown': shutdown,
         '/before-stop': stop,
         '/relay': relayRoute(view, createHttp(), split(api.peerListen).port),

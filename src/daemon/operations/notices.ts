@@ -1,16 +1,19 @@
-/** Tracks whether this host is about to be lost: to a Spot interruption, a scheduled event or a shutdown. In memory only. */
+/** Tracks whether this host is about to be lost: to a Spot interruption, a scheduled event, a shutdown or a new root volume. */
 import type { Clock } from '../../host/clock/port.ts';
 import type { Wakeups } from '../../host/clock/wakeups.ts';
+import type { StateHolder } from '../../host/state/holder.ts';
 import { repeat } from '../../lib/poll.ts';
 import type { CallContext } from '../../model/call.ts';
 import type { Log } from '../../model/log.ts';
-import { type Notice, noticeText } from '../../model/notice.ts';
+import { isDue, type Notice, noticeText } from '../../model/notice.ts';
+import { rootNote } from '../../model/root-replacement.ts';
 import { askedEveryMs } from '../departure.ts';
 
 export interface NoticesDeps {
   readonly clock: Clock;
   readonly log: Pick<Log, 'warn'>;
   readonly wakeups: Pick<Wakeups, 'wake'>;
+  readonly state: Pick<StateHolder, 'now'>;
   /** Asks the cloud. May reject. */
   readonly notice: (ctx: CallContext) => Promise<Notice | undefined>;
 }
@@ -24,7 +27,9 @@ export class Notices {
   }
 
   get current(): Notice | undefined {
-    return this.#current;
+    const { since } = rootNote().read(this.#deps.state.now());
+    if (since === undefined || isDue(this.#current, this.#deps.clock.now().wall)) return this.#current;
+    return { kind: 'root', time: since };
   }
 
   /** Records that the host is shutting down. No later notice replaces this one. */

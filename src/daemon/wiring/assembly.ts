@@ -77,8 +77,14 @@ export interface AssembleOptions {
   readonly recordCopy: CopyPlace;
   /** For a process that renews a lease. On a host with a replicated database, it starts from the copies. */
   readonly secretCopy?: CopyPlace | undefined;
-  /** The rewind that this host had entered when this process began. Readings of two incarnations never meet in one process. */
-  readonly rewind?: Rewind | undefined;
+  /**
+   * Takes up a state that was saved for a new root volume, before the first reading. `rewind`: the one that this host had entered when
+   * this process began. Readings of two incarnations never meet in one process.
+   */
+  readonly begin: (
+    identity: Identity,
+    services: readonly BoundService[],
+  ) => Promise<{ readonly rewind: Rewind | undefined }>;
   readonly engine: (ports: CollectPorts, config: AgentConfig) => Engine;
   /** Called with each pass's facts. Returns whether the status shown to peers has changed. */
   readonly see: (facts: Facts, assembly: Assembly) => boolean;
@@ -131,6 +137,7 @@ const portsOf = (
   identity: Identity,
   options: AssembleOptions,
   copies: Copies,
+  rewind: Rewind | undefined,
 ): CollectPorts => {
   const { adapters } = options;
   const { clock, aws, machine, http } = adapters;
@@ -141,7 +148,7 @@ const portsOf = (
     machine,
     cloud: {
       ...cloud,
-      members: async (...asked) => afterRewind(await cloud.members(...asked), options.rewind),
+      members: async (...asked) => afterRewind(await cloud.members(...asked), rewind),
     },
     secrets: copies.secret ? copyingSecrets(secrets, copies.secret) : secrets,
     store: storesOf(config, options, identity.region, copies),
@@ -171,7 +178,8 @@ export const assemble = async (options: AssembleOptions, signal: AbortSignal): P
     secret: keeps && config.secrets.provider === 'aws-secrets-manager' ? options.secretCopy : undefined,
     keys: secretKeysOf(config),
   };
-  const ports = portsOf(config, identity, options, copies);
+  const { rewind } = await options.begin(identity, services);
+  const ports = portsOf(config, identity, options, copies, rewind);
   const before = options.before?.collector;
   const readings = keeps && before === undefined ? await keptReadings(config, state.now(), copies, ctx) : {};
   const kept = keeps ? { ...readings, identity: known(identity, adapters.clock.now()) } : undefined;

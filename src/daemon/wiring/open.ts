@@ -13,14 +13,17 @@ import { fileStateStore } from '../../host/state/file.ts';
 import { type StateHolder, stateHolder } from '../../host/state/holder.ts';
 import type { Paths } from '../../model/config.ts';
 import { afterRewind } from '../../model/rewind.ts';
+import type { Rewind } from '../../model/roles.ts';
 import type { SecretBundle } from '../../model/secret.ts';
 import type { AgentState, OwnerRecord } from '../../model/state.ts';
 import { openAnswer, signRequest, verifyRequest } from '../../providers/peers/exchange.ts';
 import { OwnNews } from '../../providers/peers/news.ts';
 import { copyKeysOf, copyLoginOf, peerPurpose, signPeer, verifyWake } from '../../providers/peers/sign.ts';
 import { profiles } from '../../services/index.ts';
+import { outlastsRoot } from '../../services/kept-notes.ts';
 import { Agent, type AgentDeps } from '../agent.ts';
 import type { PeerKey } from '../http/view-port.ts';
+import { SavedState, savedStatePath } from '../root/saved-state.ts';
 import type { OwnFactsSource } from '../run.ts';
 import { type AssembleOptions, type Assembly, assemble } from './assembly.ts';
 import { needsNoCluster, ownerFrom, ownerObjection } from './owner.ts';
@@ -33,6 +36,7 @@ export interface Opened {
   readonly sources: readonly string[];
   readonly adapters: Adapters;
   readonly state: StateHolder;
+  readonly savedState: SavedState;
   readonly agent: Agent<Loaded, Assembly>;
   readonly journal: () => ReturnType<typeof takeEvents>;
   readonly own: OwnFactsSource;
@@ -69,10 +73,28 @@ const owned = (engine: Engine, state: StateHolder, owner: OwnerRecord): Engine =
   },
 });
 
+/** Applies a rewind to the saved member list, which names the previous incarnation until a process of the new one saves its own. */
+const rewound = (state: AgentState): AgentState => {
+  const { members } = state;
+  return members === undefined
+    ? state
+    : { ...state, members: { ...members, value: afterRewind(members.value, rewoundNote().whole(state)) } };
+};
+
 /** Returns the function that builds the cycle of a configuration, at the start and at each reload. */
 const assembler = (
-  { paths, env, onBug, onLogged, onRepaired, isDaemon, renews = isDaemon, startupMs }: OpenOptions,
-  { adapters, state, own, poolers, ...shared }: Omit<Opened, 'agent' | 'journal' | 'sources'>,
+  {
+    paths,
+    env,
+    onBug,
+    onLogged,
+    onRepaired,
+    isDaemon,
+    acts = isDaemon,
+    renews = isDaemon,
+    startupMs,
+  }: OpenOptions,
+  { adapters, state, savedState, own, poolers, ...shared }: Omit<Opened, 'agent' | 'journal' | 'sources'>,
 ): AgentDeps<Loaded, Assembly>['assemble'] => {
   const watchedSince = isDaemon === true ? adapters.clock.now().mono : undefined;
   const online = paths.root === '/';
@@ -89,7 +111,15 @@ const assembler = (
   };
   const recordCopy = { path: `${paths.state}/record.json`, writes: isDaemon === true };
   const copies = { recordCopy, secretCopy: renews && { ...recordCopy, path: `${paths.state}/secret.json` } };
-  const rewind = rewoundNote().whole(state.now());
+  let begun: { readonly rewind: Rewind | undefined } | undefined;
+  const begin: AssembleOptions['begin'] = async ({ instance }, services) => {
+    if (begun !== undefined) return begun;
+    const news = acts && (await savedState.takeUp(state, instance, savedStatePath(services)));
+    if (news) onLogged?.(news);
+    state.amend(rewound);
+    begun = { rewind: rewoundNote().whole(state.now()) };
+    return begun;
+  };
   return (loaded, see, signal, before) => {
     const engine: AssembleOptions['engine'] = (ports, config) =>
       owned(
@@ -99,18 +129,10 @@ const assembler = (
       );
     const facts = () => own.facts?.() ?? {};
     return assemble(
-      { adapters, loaded, state, ...copies, rewind, see, before, own: facts, ...shared, engine, startupMs },
+      { adapters, loaded, state, ...copies, begin, see, before, own: facts, ...shared, engine, startupMs },
       signal,
     );
   };
-};
-
-/** Applies a rewind to the saved member list, which names the previous incarnation until a process of the new one saves its own. */
-const rewound = (state: AgentState): AgentState => {
-  const { members } = state;
-  return members === undefined
-    ? state
-    : { ...state, members: { ...members, value: afterRewind(members.value, rewoundNote().whole(state)) } };
 };
 
 /** Reads the configuration and the state. Contacts nothing else yet. */
@@ -120,7 +142,8 @@ export const openAgent = async (options: OpenOptions): Promise<Opened> => {
   const loaded = options.candidate ?? (await load());
   const adapters = createAdapters(paths, env);
   const store = fileStateStore(`${paths.state}/state.json`, isDaemon && options.onLogged);
-  const state = stateHolder(store, rewound(await store.load()));
+  const savedState = new SavedState(store, adapters.files, outlastsRoot);
+  const state = stateHolder(savedState, rewound(await savedState.load()));
   const admitted = (next: Loaded): Loaded => {
     const objection = acts && ownerObjection(state.now().owner, ownerFrom(paths.config, next.config));
     if (objection !== undefined) throw objection;
@@ -129,6 +152,7 @@ export const openAgent = async (options: OpenOptions): Promise<Opened> => {
   const parts = {
     adapters,
     state,
+    savedState,
     own: {},
     poolers: new Poolers(adapters.clock),
     news: new OwnNews(adapters.clock),

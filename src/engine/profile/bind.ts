@@ -25,6 +25,7 @@ import type { Reading } from '../../model/reading.ts';
 import type { RebuildView } from '../../model/rebuild.ts';
 import type { Published } from '../../model/report.ts';
 import type { Repository } from '../../model/repository.ts';
+import type { DataPlaces } from '../../model/root-replacement.ts';
 import type { ServerDisk } from '../../model/server-disk.ts';
 import type { ServerWatch } from '../../model/server-watch.ts';
 import type { SqlAccess, SqlHost } from '../../model/sql-access.ts';
@@ -144,6 +145,8 @@ export interface BoundService {
   readonly authority?: string | undefined;
   /** The files that it has read, and reads again only after a reload. */
   readonly loaded?: () => readonly LoadedTree[];
+  /** Where its data is; undefined for a service without data, and for a described one. */
+  readonly places?: DataPlaces | undefined;
   /** The backup settings, if the service's data is backed up. */
   readonly backup?: BackupSettings | undefined;
   /** The pgBackRest repository, if the service has one. */
@@ -235,6 +238,7 @@ const bound = <Options, Observed>(
     sqlClient: async (ports, ctx) => profile.sqlClient?.(whole.input, ports, ctx),
     sqlAccess: async (host, ports, ctx) => profile.sqlAccess?.(whole.input, host, ports, ctx),
     loaded: () => profile.loaded?.(whole.input) ?? [],
+    places: profile.data?.places?.(whole.input),
     backup: profile.data?.backup?.(whole.input),
     repository: profile.data?.repository?.(whole.input),
     drains: profile.data?.isDrained !== undefined,

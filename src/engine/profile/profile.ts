@@ -25,6 +25,7 @@ import type { Reading } from '../../model/reading.ts';
 import type { RebuildView } from '../../model/rebuild.ts';
 import type { Published } from '../../model/report.ts';
 import type { Repository } from '../../model/repository.ts';
+import type { DataPlaces } from '../../model/root-replacement.ts';
 import type { SampleHost } from '../../model/sample-host.ts';
 import type { SecretBundle, Text } from '../../model/secret.ts';
 import type { ServerDisk } from '../../model/server-disk.ts';
@@ -211,6 +212,8 @@ export interface ArbiterOperations<Options, Observed> {
 
 /** The operations of a service that holds data. */
 export interface DataOperations<Options, Observed> {
+  /** Says where the data is, so that no root volume is replaced with it. Pure. */
+  readonly places?: (input: ProfileInput<Options>) => DataPlaces;
   /** Returns the command that sends a copy to a new host, over its standard input; undefined while there is no data to send. */
   readonly donorCommand?: PureOperation<Options, Observed, readonly string[] | undefined>;
   /** Returns the backup settings; undefined if no backup is configured. Pure. */

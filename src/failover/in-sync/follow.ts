@@ -1,9 +1,11 @@
 /** Which in-sync set an agent keeps on its disk (the in-sync rule in docs/internals/protocol.md). Pure. */
-import { clusterStatuses, lastActivated } from '../../cluster/record/epochs.ts';
+import { clusterStatuses, highestClaim, lastActivated } from '../../cluster/record/epochs.ts';
+import { newestVoters } from '../../cluster/voters/listed.ts';
 import { lastKnown } from '../../model/reading.ts';
+import { awaitedVoters, type Memory } from '../role/lost-state.ts';
 import { freshServer, serverReport } from '../role/server-report.ts';
 import type { RoleInput } from '../role/types.ts';
-import { everyVoter, type InSyncSet, isOlderAgent, newestSet } from './set.ts';
+import { everyVoter, type InSyncSet, isOlderAgent, keepsSet, newestSet } from './set.ts';
 
 type Input = Pick<RoleInput, 'peers' | 'service' | 'cluster' | 'incarnation' | 'roles'>;
 
@@ -19,4 +21,28 @@ export const setToKeep = (input: Input, noted: InSyncSet | undefined): InSyncSet
   return isOlderAgent(freshServer(input, opened.holder.instance))
     ? { ...everyVoter(set.epoch, set.voters, set.number + 1), standIns: set.standIns }
     : set;
+};
+
+/**
+ * Whether an agent that lost its state in epoch `lostIn` has now heard every set that it may have stored (the lost-state rule). The
+ * primary issues them all, so its answer is enough.
+ */
+export const hasHeardSets = (input: Input, self: string, lostIn: number): boolean => {
+  const record = lastKnown(input.roles)?.value;
+  const list = record && newestVoters(record);
+  const opened = record && lastActivated(record);
+  if (record === undefined || list === undefined || opened === undefined) return false;
+  if (opened.epoch > lostIn && opened.holder.instance === self) return true;
+  const statuses = clusterStatuses(input.peers, input.cluster, input.incarnation);
+  const memoryOf = (instance: string): Memory => {
+    const report = serverReport.anyAge(
+      statuses.find((status) => status.instance === instance),
+      input.service,
+    );
+    if (keepsSet(report) || isOlderAgent(report)) return 'remembers';
+    return report.inSync === undefined ? 'silent' : 'forgot';
+  };
+  const isServing = highestClaim(record)?.epoch === opened.epoch;
+  if (isServing && memoryOf(opened.holder.instance) === 'remembers') return true;
+  return awaitedVoters(list, self, memoryOf).length === 0;
 };

@@ -8,9 +8,13 @@ import { isMoving } from '../election/outage.ts';
 import { serverIn, serverReport, serviceOf } from '../role/server-report.ts';
 import { isOlderAgent } from './set.ts';
 
-export type StopStep = { readonly kind: 'wait' } | { readonly kind: 'go'; readonly because: string };
+export type StopStep =
+  | { readonly kind: 'wait' }
+  /** `isNeeded`: waiting would not help, but commits or a failover may miss the server. */
+  | { readonly kind: 'go'; readonly because: string; readonly isNeeded?: true };
 
 const go = (because: string): StopStep => ({ kind: 'go', because });
+const goNeeded = (because: string): StopStep => ({ kind: 'go', because, isNeeded: true });
 
 /** `since`: when the stop began, ms since boot. What was read before that says nothing about who is in sync now. */
 export const stopStep = (facts: Facts, since: number): StopStep => {
@@ -22,7 +26,7 @@ export const stopStep = (facts: Facts, since: number): StopStep => {
   if (opened?.lossless === undefined || service === undefined || !voters.includes(self))
     return go('no commit waits for this server');
   const primary = opened.holder.instance;
-  if (primary === self) return go('this server is the primary');
+  if (primary === self) return goNeeded('this server is the primary');
   if ((facts.peersAsked ?? 0) < since) return { kind: 'wait' };
 
   const { set, unfit } = serverIn(facts.published).inSync ?? {};
@@ -32,14 +36,14 @@ export const stopStep = (facts: Facts, since: number): StopStep => {
 
   const reportOf = (instance: string) => serverReport.anyAge(peerStatus(facts, instance), service);
   if (isMoving(facts) || reportOf(primary).readOnly !== false)
-    return go('it stays in the in-sync set, because no primary takes writes');
+    return goNeeded('it stays in the in-sync set, because no primary takes writes');
   if (voters.some((one) => isOlderAgent(reportOf(one))))
-    return go('it stays in the in-sync set, because an agent is of a release without that set');
+    return goNeeded('it stays in the in-sync set, because an agent is of a release without that set');
   const staying = voters.filter((one) => {
     const { inSync, readOnly } = reportOf(one);
     return readOnly === true && inSync?.unfit === undefined && !muted.includes(one);
   });
   return staying.length < opened.lossless.acks
-    ? go('it stays in the in-sync set, because too few other replicas are in sync')
+    ? goNeeded('it stays in the in-sync set, because too few other replicas are in sync')
     : { kind: 'wait' };
 };

@@ -36,6 +36,12 @@ export const inSyncShape = z.object({
     .boolean()
     .exactOptional()
     .describe('with that set on disk, its server was seen unable to acknowledge'),
+  forgot: z
+    .boolean()
+    .exactOptional()
+    .describe(
+      'it has lost its state, and may have stored a newer set; it counts toward no majority of the set',
+    ),
   unfit: z
     .string()
     .exactOptional()
@@ -55,6 +61,9 @@ export interface SetKeeper {
 /** Its agent is of a release without the set, and lets its server acknowledge unasked. */
 export const isOlderAgent = ({ inSync, dialect, server }: SetKeeper): boolean =>
   inSync === undefined && (dialect ?? server) !== undefined;
+
+/** Its agent has every set that it has ever stored, or a newer one. */
+export const keepsSet = ({ inSync }: SetKeeper): boolean => inSync !== undefined && inSync.forgot !== true;
 
 export const everyVoter = (epoch: number, voters: number, number = 0): InSyncSet => ({
   epoch,
@@ -91,9 +100,10 @@ export const outsideSet = (
   list: VotersEntry | undefined,
   reportOf: (instance: string) => SetKeeper,
 ): readonly string[] => {
-  const reports = (list?.members ?? []).flatMap(({ instance }) => reportOf(instance).inSync ?? []);
-  const set = newestSet(reports.map((report) => report.set));
+  const reports = (list?.members ?? []).map(({ instance }) => reportOf(instance));
+  const set = newestSet(reports.map(({ inSync }) => inSync?.set));
   if (list === undefined || set?.epoch !== epoch || Math.abs(set.voters - list.number) > 1) return [];
-  if (reports.length < quorumOf(list.members.length) || isOlderAgent(reportOf(holder.instance))) return [];
+  const keepers = reports.filter(keepsSet);
+  if (keepers.length < quorumOf(list.members.length) || isOlderAgent(reportOf(holder.instance))) return [];
   return set.out.filter((instance) => !isOlderAgent(reportOf(instance)));
 };

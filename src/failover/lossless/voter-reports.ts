@@ -7,7 +7,7 @@ import { activationOf } from '../../cluster/record/epochs.ts';
 import { newestVoters } from '../../cluster/voters/listed.ts';
 import type { ClaimEntry, RoleRecord, Voter } from '../../model/roles.ts';
 import type { SetKeeper } from '../in-sync/set.ts';
-import { outsideSet } from '../in-sync/set.ts';
+import { keepsSet, outsideSet } from '../in-sync/set.ts';
 import { freshServer } from '../role/server-report.ts';
 import type { Gtids, RoleInput } from '../role/types.ts';
 import { isUnannounced } from './announcement.ts';
@@ -84,7 +84,7 @@ export const voterReportsOf = (
       .map((one) =>
         out.includes(one.voter.instance) && !mayHaveServed(one) ? { ...one, isOut: true } : one,
       ),
-    keepers: all.filter(({ inSync }) => inSync !== undefined).map(({ voter }) => voter),
+    keepers: all.filter(keepsSet).map(({ voter }) => voter),
   };
 };
 

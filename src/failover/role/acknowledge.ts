@@ -7,6 +7,7 @@ import { clusterStatuses, highestClaim, highestKnown } from '../../cluster/recor
 import { whyUnreadable } from '../../cluster/record/unreadable.ts';
 import { newestVoters } from '../../cluster/voters/listed.ts';
 import type { RoleRecord } from '../../model/roles.ts';
+import { type LostStateInput, untilVotersAnswer } from './lost-state.ts';
 import {
   type AcknowledgeDecision,
   type RefuseDecision,
@@ -15,10 +16,7 @@ import {
   wait,
 } from './types.ts';
 
-export type RecordInput = Pick<
-  RoleInput,
-  'cluster' | 'incarnation' | 'roles' | 'voters' | 'peers' | 'acknowledged'
->;
+export type RecordInput = LostStateInput & Pick<RoleInput, 'roles' | 'voters' | 'acknowledged'>;
 
 /** What is known besides a reading of the record. */
 export type Known = Pick<RecordInput, 'cluster' | 'incarnation' | 'peers' | 'acknowledged'>;
@@ -49,7 +47,7 @@ export const doubtOf = (input: Known, record: RoleRecord): RefuseDecision | Wait
 export const decideAcknowledgement = (input: RecordInput): AcknowledgeDecision | undefined => {
   if (input.roles.kind === 'unknown') return undefined;
   const record = input.roles.value;
-  if (doubtOf(input, record) !== undefined) return undefined;
+  if ((doubtOf(input, record) ?? untilVotersAnswer(input, record)) !== undefined) return undefined;
   const top = highestClaim(record);
   const list = input.voters.kind === 'agreed' ? input.voters.entry : newestVoters(record);
   if (top === undefined || list === undefined) return undefined;

@@ -20,6 +20,7 @@ import { decideActivation, decidePrimary, decideWithoutStore } from './activate.
 import { addressOf } from './address.ts';
 import { refuseWithoutGtids } from './adopted.ts';
 import { mustFence } from './fence.ts';
+import { untilVotersAnswer } from './lost-state.ts';
 import { freshServer } from './server-report.ts';
 import {
   freshMs,
@@ -170,7 +171,7 @@ const needsFreshRecord = ({ kind }: RoleDecision): boolean =>
 const decide = (input: RoleInput): RoleDecision => {
   const { roles } = input;
   if (roles.kind === 'unknown') return withoutStore(input, roles.because);
-  const doubt = doubtOf(input, roles.value);
+  const doubt = doubtOf(input, roles.value) ?? untilVotersAnswer(input, roles.value);
   if (doubt !== undefined) return doubt;
   const decision = fromRecord(input, roles.value);
   const ageMs = input.at.mono - roles.at.mono;

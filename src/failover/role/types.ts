@@ -129,6 +129,8 @@ export interface RoleInput {
   /** Absent: this pass has asked for all of `peers` itself. */
   readonly confirmation?: Confirmation | undefined;
   readonly acknowledged?: { readonly epoch: number; readonly voters: number };
+  /** The agent has never noted a reading of the record: it is new, or has lost its state. */
+  readonly hasNoState?: true;
   readonly opening?: ActivationNote;
   /** Orchestrator's view. Undefined if no service on this host is an arbiter. */
   readonly arbiter?: Reading<ArbiterView>;

@@ -9,7 +9,7 @@ import { movableEpoch, whyPrimaryLeaves } from '../members/leaving.ts';
 import { replacementOf } from '../members/replacement.ts';
 
 export interface Leave {
-  readonly cause: 'group' | 'spot' | 'event';
+  readonly cause: 'group' | 'spot' | 'event' | 'root';
   readonly epoch: number;
   readonly because: string;
   /** The replacement instance, which is worth waiting for. */

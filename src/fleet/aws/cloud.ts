@@ -4,12 +4,11 @@ import { Secret } from '../../model/secret.ts';
 import { allPages } from '../../providers/aws/pages.ts';
 import type { Cloud, Image, ImageQuery, Instance } from '../port.ts';
 import { openBucket } from './bucket.ts';
+import { imageOf, pairsOf } from './described.ts';
+import { openRoots } from './roots.ts';
 import { runCommand } from './run-command.ts';
 import { type AwsSessionRequest, openSession, type Session } from './session.ts';
 import { sessionManager } from './session-manager.ts';
-
-const pairsOf = (tags: readonly { Key?: string | undefined; Value?: string | undefined }[] = []) =>
-  tags.map(({ Key = '', Value = '' }) => [Key, Value] as const);
 
 /** EC2 allows 1,000. But it returns some 5 KB for each instance, and the SDK needs many times that to parse a page. */
 const instancesInPage = 100;
@@ -29,17 +28,7 @@ const imagesOf = (
       NextToken,
     });
     const page = await call('ec2:DescribeImages', () => ec2.send(asked));
-    const items = (page.Images ?? []).map((image) => ({
-      id: image.ImageId ?? '',
-      name: image.Name ?? '',
-      created: image.CreationDate ?? '',
-      state: image.State ?? '',
-      architecture: image.Architecture ?? '',
-      owner: image.OwnerId ?? '',
-      region,
-      tags: Object.fromEntries(pairsOf(image.Tags)),
-      ...(image.DeprecationTime && { deprecated: image.DeprecationTime }),
-    }));
+    const items = (page.Images ?? []).map((image) => imageOf(image, region));
     return { items, next: page.NextToken };
   });
 };
@@ -63,6 +52,7 @@ export const openCloud = async (request: AwsSessionRequest): Promise<Cloud> => {
     ...runCommand(session),
     ...sessionManager(session),
     secret: (name) => secretOf(session, name),
+    roots: () => openRoots(session),
     bucket: (name, folder) => openBucket(session, name, folder),
     images: (query) => imagesOf(session, query),
     identity: async () => {

@@ -101,6 +101,21 @@ export const fleetActions = {
   /** For a user's password. No printed policy has it: `agent sql` works without. */
   secret: ['secretsmanager:GetSecretValue'],
   bucket: ['s3:DeleteObject', 's3:GetObject', 's3:PutObject'],
+  /** `agent fleet image` needs these three besides. */
+  rollReads: [
+    'autoscaling:DescribeAutoScalingGroups',
+    'autoscaling:DescribeInstanceRefreshes',
+    'ec2:DescribeLaunchTemplateVersions',
+    'ec2:DescribeReplaceRootVolumeTasks',
+    'ec2:DescribeVolumes',
+  ],
+  holdGroup: [
+    'autoscaling:CreateOrUpdateTags',
+    'autoscaling:DeleteTags',
+    'autoscaling:ResumeProcesses',
+    'autoscaling:SuspendProcesses',
+  ],
+  replaceRoot: ['ec2:CreateReplaceRootVolumeTask'],
   /** Needs no permission. */
   free: ['sts:GetCallerIdentity'],
 } as const;

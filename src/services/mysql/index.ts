@@ -52,6 +52,7 @@ import { mysqlPremises } from './premises/index.ts';
 import { publishCrash } from './rejoin/crash.ts';
 import { publishCopyWait, publishRejoin } from './rejoin/repair.ts';
 import { rollbackStages } from './rejoin/rollback.ts';
+import { savedDirectory } from './rejoin/unacknowledged.ts';
 import { haltOf } from './replication/desired/broken.ts';
 import { errantStages } from './replication/desired/errant.ts';
 import { holdStages } from './replication/desired/hold.ts';
@@ -243,6 +244,11 @@ const serverProfile: Profile<MysqlOptions, Observed> = {
     drillSettings: drill,
   },
   data: {
+    places: ({ service, options }) => ({
+      directories: [options.datadir],
+      links: options.datadir,
+      savedTransactions: { directory: savedDirectory, prefix: `${service}-epoch-` },
+    }),
     donorCommand: ({ options }, _facts, observed) => donorCommand(options, observed),
     backup: ({ options }) => backupOf(options),
     recovers: ({ options }, { roles, at }) =>

@@ -14,6 +14,7 @@ import { tlsSecretKeys } from '../common/tls-option.ts';
 import { withBackups } from './backup/index.ts';
 import { checkDisk } from './check-disk.ts';
 import { replicated } from './cluster/index.ts';
+import { savedPrefix } from './cluster/places.ts';
 import { withDeclared } from './declared/index.ts';
 import { desired, programOf } from './desired.ts';
 import { initFile } from './desired-data.ts';
@@ -84,6 +85,16 @@ const server: Profile<PostgresqlOptions, Observed> = {
       folders: [settings],
       data: [{ path: folder, marker }],
     };
+  },
+  data: {
+    places: (input) => {
+      const { folder, data } = placesOf(input);
+      return {
+        directories: [folder, `${data}/pg_wal`],
+        links: `${data}/pg_tblspc`,
+        savedTransactions: { directory: folder, prefix: savedPrefix },
+      };
+    },
   },
   needs: { secretKeys: (input) => [secretKeyOf(input), ...tlsSecretKeys(input.options.tls)] },
 };

@@ -35,15 +35,22 @@ import { zonesOf, zoneWarnings } from './zones.ts';
 
 /** Warns of a host whose loss is announced, or that the group retains after removing it. */
 const hostWarnings = ({ member, name, status }: Host): readonly Warning[] => {
-  const warning = (kind: Warning['kind'], what: string, section: string): Warning => ({
+  const warning = (kind: Warning['kind'], what: string, section: string, page = 'failover'): Warning => ({
     kind,
     instance: member.id,
     because: `${name} ${what}`,
-    remedy: `see ${section} in ${docPage('failover')}`,
+    remedy: `see ${section} in ${docPage(page)}`,
   });
+  const { notice } = status ?? {};
   const kept = 'has left the group, which keeps it until a person terminates it';
   return [
-    ...(status?.notice ? [warning('notice', noticeText(status.notice), 'Announced losses')] : []),
+    ...(notice === undefined
+      ? []
+      : [
+          notice.kind === 'root'
+            ? warning('notice', noticeText(notice), 'If the roll stops', 'patching')
+            : warning('notice', noticeText(notice), 'Announced losses'),
+        ]),
     ...(member.retained && member.lifecycle === 'leaving'
       ? [warning('retained', kept, 'Stopping an instance')]
       : []),

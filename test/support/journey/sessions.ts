@@ -21,6 +21,8 @@ export const findsTheBlocker = async (): Promise<void> => {
   try {
     await forgetful.query('BEGIN');
     await forgetful.query("UPDATE billing.invoices SET state = 'void' WHERE id = 7");
+    // Each command below takes seconds on a busy machine.
+    if (driver.name === 'mysql') await blocked.query('SET innodb_lock_wait_timeout = 600');
     const paid = blocked.query("UPDATE billing.invoices SET state = 'paid' WHERE id = 7");
     paid.catch(() => undefined);
     const read = async () => JSON.parse(await operate(primary, 'sessions --format=json')) as SessionsReport;

@@ -62,6 +62,7 @@ const setUp = (over: Partial<DaemonDeps> = {}) => {
     },
   };
   const deps: DaemonDeps = {
+    savedState: { sweep: async () => undefined },
     clock,
     log: { debug: () => undefined, info: log('info'), warn: log('warn'), error: log('error') },
     notify: (lines) => void notified.push(...lines),

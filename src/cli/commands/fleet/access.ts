@@ -13,7 +13,9 @@ export const policyOf = (ctx: CommandContext) => {
   if (names.length > 0)
     throw fleetUsageError(`--select ${names.join()}: a policy selects by tags, such as team=data`);
   const tags = filters.map(({ name, values }) => [name.slice('tag:'.length), values] as const);
-  return fleetPolicy({ region: optionText(ctx.options, 'region'), tags, bucket: bucketOf(ctx) });
+  const groups = optionList(ctx.options, 'group');
+  if (groups.includes('')) throw fleetUsageError('--group is empty');
+  return fleetPolicy({ region: optionText(ctx.options, 'region'), tags, bucket: bucketOf(ctx), groups });
 };
 
 /** Without a region nothing can be asked, which is the finding then. */

@@ -7,7 +7,7 @@ import { isNearlyFull } from '../../../failover/disk/decide.ts';
 import { decideInSync, type InSyncDecision } from '../../../failover/in-sync/decide.ts';
 import type { PrimaryState } from '../../../failover/in-sync/evidence.ts';
 import { type ReplicaState, whyUnfit } from '../../../failover/in-sync/fitness.ts';
-import { setToKeep } from '../../../failover/in-sync/follow.ts';
+import { hasHeardSets, setToKeep } from '../../../failover/in-sync/follow.ts';
 import { type InSyncSet, inSyncFields, mutedIn, standsIn } from '../../../failover/in-sync/set.ts';
 import { serverReport } from '../../../failover/role/server-report.ts';
 import type { RoleInput } from '../../../failover/role/types.ts';
@@ -19,7 +19,7 @@ import type { UnitState } from '../../../model/units.ts';
 import type { DesiredStage, Want } from '../../../model/want.ts';
 import { sideStage } from '../desired-stage.ts';
 import { evenPaused, waitFor } from '../wants.ts';
-import { currentNote, inIncarnation } from './notes.ts';
+import { currentNote, inIncarnation, lostStateNote, mayHaveForgotten } from './notes.ts';
 import { note } from './steps.ts';
 
 type Input = Pick<ProfileInput<unknown>, 'service' | 'config'>;
@@ -45,13 +45,13 @@ export const notedSet = (facts: BaseFacts, service: string): InSyncSet | undefin
   return set;
 };
 
-const knownSet = ({ service, config }: Input, facts: BaseFacts): InSyncSet | undefined => {
+const heardBy = ({ service, config }: Input, facts: BaseFacts) => {
   const incarnation = lastKnown(facts.members)?.value.incarnation ?? '';
-  return setToKeep(
-    { ...facts, service, cluster: config.cluster.name, incarnation },
-    notedSet(facts, service),
-  );
+  return { ...facts, service, cluster: config.cluster.name, incarnation };
 };
+
+const knownSet = (input: Input, facts: BaseFacts): InSyncSet | undefined =>
+  setToKeep(heardBy(input, facts), notedSet(facts, input.service));
 
 /** The voters that may not acknowledge the commits of the newest activated epoch. */
 export const mutedVoters = (input: Input, facts: BaseFacts): readonly string[] => {
@@ -60,7 +60,9 @@ export const mutedVoters = (input: Input, facts: BaseFacts): readonly string[] =
   return opened?.lossless === undefined ? [] : mutedIn(knownSet(input, facts), opened.epoch);
 };
 
+/** A set that the agent has forgotten may have muted it. */
 export const isMuted = (input: Input, facts: BaseFacts): boolean =>
+  currentNote(facts, lostStateNote(input.service)) !== undefined ||
   mutedVoters(input, facts).includes(lastKnown(facts.identity)?.value.instance ?? '');
 
 /** Goes by the set on disk: a stand-in must remember that it has acknowledged. */
@@ -77,12 +79,13 @@ export interface OwnServer {
   readonly replica: Omit<ReplicaState, 'isMuted'> | undefined;
 }
 
-/** The unit of a replica holds its stop up until the server has left the set, and so does a shutdown. */
+/** The unit of a replica holds its stop up until the server has left the set, and so do a shutdown and a new root. */
 const isStopping = ({ roles, identity, notice }: BaseFacts, unit: OwnServer['unit']): boolean => {
   const record = lastKnown(roles)?.value;
   if ((record && lastActivated(record))?.holder.instance === lastKnown(identity)?.value.instance)
     return false;
-  return notice?.kind === 'shutdown' || (unit.kind === 'known' && unit.value.active === 'deactivating');
+  const isGoing = notice?.kind === 'shutdown' || notice?.kind === 'root';
+  return isGoing || (unit.kind === 'known' && unit.value.active === 'deactivating');
 };
 
 export const publishInSync = (
@@ -96,7 +99,12 @@ export const publishInSync = (
     : replica && whyUnfit({ ...replica, isMuted: isMuted(input, facts) });
   const isAsked = set?.muted.includes(lastKnown(facts.identity)?.value.instance ?? '') === true;
   return serverReport.write({
-    inSync: { ...(set && { set }), ...(isAsked && mute && { mute }), ...(unfit !== undefined && { unfit }) },
+    inSync: {
+      ...(set && { set }),
+      ...(isAsked && mute && { mute }),
+      ...(mayHaveForgotten(facts, input.service) && { forgot: true }),
+      ...(unfit !== undefined && { unfit }),
+    },
     ...(replica?.room && isNearlyFull(replica.room) && { nearlyFull: true }),
   });
 };
@@ -180,6 +188,16 @@ const primaryWants = (facts: BaseFacts, primary: Primary): readonly Want[] => {
   ];
 };
 
+/** For a pass that has stored the newest set that it has heard. */
+const rememberingWants = (input: Input, facts: BaseFacts): readonly Want[] => {
+  const lost = lostStateNote(input.service);
+  const lostIn = currentNote(facts, lost)?.epoch;
+  const self = lastKnown(facts.identity)?.value.instance ?? '';
+  if (lostIn === undefined || !hasHeardSets(heardBy(input, facts), self, lostIn)) return [];
+  const because = 'it has heard every in-sync set that it may have stored before it lost its state';
+  return [evenPaused(note(stageName(input.service), 'remembers', { notes: lost.clear() }, because))];
+};
+
 /** `primary`: this host's server, if it answers. */
 export const inSyncWants = (
   input: Input,
@@ -189,7 +207,7 @@ export const inSyncWants = (
   const noted = notedSet(facts, input.service);
   const known = knownSet(input, facts);
   if (known !== undefined && !isDeepStrictEqual(known, noted)) return [storing(input.service, facts, known)];
-  return primary === undefined ? [] : primaryWants(facts, primary);
+  return [...rememberingWants(input, facts), ...(primary === undefined ? [] : primaryWants(facts, primary))];
 };
 
 /** A stage of the set exists only while it has work. No other work delays it, and its failure delays no role. */

@@ -42,6 +42,12 @@ export const unattachedNote = declareNote(
   epochFields('which it held'),
 );
 
+export const lostStateNote = declareNote(
+  '<service>.lost-state',
+  'The agent has lost its state, and has not heard the in-sync sets that it may have stored',
+  epochFields('the highest when it began again'),
+);
+
 export const resigningNote = declareNote(
   '<service>.resigning',
   'The primary has tried to become read-only for a switchover',
@@ -71,6 +77,13 @@ export const currentNote = <T extends { readonly incarnation: string }>(
   const noted = note.whole(state);
   return noted?.incarnation === lastKnown(members)?.value.incarnation ? noted : undefined;
 };
+
+export const hasNoState = ({ recordRead, acknowledged }: AgentState): boolean =>
+  recordRead === undefined && acknowledged === undefined;
+
+/** Whether this agent may have stored a newer in-sync set than it has. */
+export const mayHaveForgotten = (facts: BaseFacts, service: string): boolean =>
+  hasNoState(facts.state) || currentNote(facts, lostStateNote(service)) !== undefined;
 
 /** Whether this host has not replicated since it was the primary. */
 export const isUnattached = (facts: BaseFacts, service: string): boolean =>

@@ -8,6 +8,7 @@ import { activationOf, highestClaim } from '../../../cluster/record/epochs.ts';
 import { decideVoters } from '../../../cluster/voters/voters.ts';
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import { decideAcknowledgement } from '../../../failover/role/acknowledge.ts';
+import { hasLostState } from '../../../failover/role/lost-state.ts';
 import type { RoleInput } from '../../../failover/role/types.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
@@ -15,6 +16,7 @@ import type { ClaimEntry } from '../../../model/roles.ts';
 import type { Want } from '../../../model/want.ts';
 import { evenPaused } from '../wants.ts';
 import type { ServerEvidence, ServerView } from './driver.ts';
+import { hasNoState, lostStateNote } from './notes.ts';
 import { effected, note } from './steps.ts';
 
 /** The data with which the epoch was claimed is no longer here. */
@@ -59,49 +61,53 @@ type Input = Pick<ProfileInput<unknown>, 'service' | 'config'>;
 
 /** This agent's acknowledgement in this incarnation. One from another incarnation is ignored. */
 export const acknowledgedIn = (
-  { state: { acknowledged } }: Facts,
+  { state }: Facts,
   incarnation: string,
-): Pick<RoleInput, 'acknowledged'> => (acknowledged?.incarnation === incarnation ? { acknowledged } : {});
+): Pick<RoleInput, 'acknowledged' | 'hasNoState'> => ({
+  ...(state.acknowledged?.incarnation === incarnation && { acknowledged: state.acknowledged }),
+  ...(hasNoState(state) && { hasNoState: true }),
+});
 
 export const recordStage = (service: string): string => `${service}/record`;
 
-const readWants = (stage: string, facts: Facts, incarnation: string): readonly Want[] => {
-  if (facts.roles.kind === 'unknown' || facts.state.recordRead?.incarnation === incarnation) return [];
-  const patch = { recordRead: { incarnation } };
-  return [evenPaused(note(stage, 'record-read', { patch }, 'the role store was read'))];
-};
-
-const acknowledgeWants = (
-  stage: string,
-  { config }: Input,
-  facts: Facts,
-  incarnation: string,
-): readonly Want[] => {
-  const before = acknowledgedIn(facts, incarnation);
-  const decision = decideAcknowledgement({
+const acknowledgeWants = ({ service, config }: Input, facts: Facts, incarnation: string): readonly Want[] => {
+  if (facts.roles.kind === 'unknown') return [];
+  const stage = recordStage(service);
+  const input = {
     cluster: config.cluster.name,
     incarnation,
+    self: { instance: lastKnown(facts.identity)?.value.instance ?? '' },
     roles: facts.roles,
+    roleStore: config.roles.provider,
+    members: facts.members,
     voters: decideVoters(facts, config),
     peers: facts.peers,
-    ...before,
-  });
-  if (decision === undefined) return [];
+    ...acknowledgedIn(facts, incarnation),
+  };
+  const isLost = hasLostState(input, facts.roles.value);
+  const recordRead = { incarnation };
+  // The first note ends `hasNoState`, so after a loss that is the acknowledgement.
+  const reading =
+    isLost || facts.state.recordRead?.incarnation === incarnation
+      ? []
+      : [evenPaused(note(stage, 'record-read', { patch: { recordRead } }, 'the role store was read'))];
+  const decision = decideAcknowledgement(input);
+  if (decision === undefined) return reading;
   const { epoch, voters, because } = decision;
-  const patch = { acknowledged: { incarnation, epoch, voters }, recordRead: { incarnation } };
-  const noted = evenPaused(note(stage, `acknowledged-${epoch}`, { patch }, because));
+  const content = {
+    patch: { acknowledged: { incarnation, epoch, voters }, recordRead },
+    ...(isLost && { notes: lostStateNote(service).write({ epoch, incarnation }) }),
+  };
+  const noted = evenPaused(note(stage, `acknowledged-${epoch}`, content, because));
   // An epoch is acknowledged again under a new voter list. That is no new event for the timeline.
-  const isAgain = before.acknowledged?.epoch === epoch;
-  return [isAgain ? noted : effected(noted, { incarnation, epoch, name: 'acknowledged' })];
+  const isAgain = input.acknowledged?.epoch === epoch;
+  return [...reading, isAgain ? noted : effected(noted, { incarnation, epoch, name: 'acknowledged' })];
 };
 
 export const recordWants = (input: Input, facts: Facts, evidence: ServerEvidence): readonly Want[] => {
   const stage = recordStage(input.service);
   const { incarnation } = evidence;
-  const acknowledging =
-    incarnation === undefined
-      ? []
-      : [...readWants(stage, facts, incarnation), ...acknowledgeWants(stage, input, facts, incarnation)];
+  const acknowledging = incarnation === undefined ? [] : acknowledgeWants(input, facts, incarnation);
   return [...acknowledging, ...endedEpochWants(stage, facts, evidence)];
 };
 

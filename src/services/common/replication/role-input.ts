@@ -10,6 +10,7 @@ import type { Facts, Writability } from '../../../model/facts.ts';
 import type { PromotionDecision, PromotionRequest } from '../../../model/promotion.ts';
 import { pauseInForce } from '../../../model/state.ts';
 import { notedSet } from './in-sync.ts';
+import { mayHaveForgotten } from './notes.ts';
 import { acknowledgedIn } from './record-stage.ts';
 
 const sinceOf = (seen: Writability | undefined): Pick<RoleInput['local'], 'openSince' | 'closedSince'> => {
@@ -19,7 +20,7 @@ const sinceOf = (seen: Writability | undefined): Pick<RoleInput['local'], 'openS
 
 const inSyncOf = (facts: Facts, service: string): InSyncReport => {
   const set = notedSet(facts, service);
-  return set === undefined ? {} : { set };
+  return { ...(set && { set }), ...(mayHaveForgotten(facts, service) && { forgot: true }) };
 };
 
 type OfDriver = Pick<

@@ -57,7 +57,7 @@ export const saveEffect = (
 });
 
 /** Outside the data directory, and never cleaned up by the agent. */
-const savedDirectory = `${stateDirectory}/unacknowledged`;
+export const savedDirectory = `${stateDirectory}/unacknowledged`;
 
 export const savedPath = (service: string, epoch: number, server: string): string =>
   `${savedDirectory}/${service}-epoch-${epoch}-${server}.sql`;

@@ -165,5 +165,8 @@ export const replicated = ({ alone: _, ...single }: Postgresql): Postgresql => (
     dnsName: ({ options }) => options.route53 && dnsNameOf(options.route53),
   },
   primary,
-  data: { recovers: (_input, { roles, at }) => known(clusterPause(roles, at) === undefined, at) },
+  data: {
+    ...single.data,
+    recovers: (_input, { roles, at }) => known(clusterPause(roles, at) === undefined, at),
+  },
 });

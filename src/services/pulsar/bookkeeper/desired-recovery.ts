@@ -7,6 +7,7 @@ import { clusterPause } from '../../../cluster/pause.ts';
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
+import { rootNote } from '../../../model/root-replacement.ts';
 import type { DesiredStage, DoWant } from '../../../model/want.ts';
 import { sideStage } from '../../common/desired-stage.ts';
 import { pauseWants, type Switch } from '../../common/pause-wants.ts';
@@ -22,7 +23,7 @@ const timeoutMs = 10_000;
 
 /** Why a restart's hold is over. Only the bookie's own agent knows that the registration is that of the new process. */
 const endOf = (
-  { bookie, invocation, until }: RestartHold,
+  { bookie, invocation, until, root }: RestartHold,
   service: string,
   facts: Facts,
   { volumes, unit }: Observed,
@@ -30,7 +31,9 @@ const endOf = (
 ): string | undefined => {
   const isOwn = bookie === bookieOn(lastKnown(volumes)?.value ?? []);
   const isNew = unit.kind === 'known' && unit.value.invocation !== invocation;
-  if (isOwn && isNew && isRegistered(bookie, registry)) return `${bookie} is back from its restart`;
+  const isOver = root ? rootNote().isEmpty(facts.state) : isNew;
+  if (isOwn && isOver && isRegistered(bookie, registry))
+    return isNew ? `${bookie} is back from its restart` : `the host of ${bookie} keeps its root volume`;
   const host = lastKnown(facts.members)?.value.members.find(
     ({ id }) => id === holderOf(service, facts, bookie),
   );

@@ -40,7 +40,7 @@ import { type BookieVolume, bookieIdOf, bookieOn, type Observed } from './observ
 import { type BookkeeperOptions, reservedBecause } from './options.ts';
 import { placesOf, unitName, volumesOf } from './places.ts';
 import { isRegistered, type Registry, registryOf } from './registry.ts';
-import { holdingRecovery } from './restart-hold.ts';
+import { holdingRecovery, rootHoldStages } from './restart-hold.ts';
 import { usualStatsProvider } from './stats-provider.ts';
 
 /** Whether a host has bookie data. Its agent knows if the data was moved away; without its report, the role record decides. */
@@ -242,6 +242,7 @@ export const desired = (input: Input, facts: Facts, observed: Observed): readonl
   ...servedStages(input.service, observed.unit, observed.canary),
   ...doubtStages(input, facts, observed),
   ...recoveryStages(input, facts, observed),
+  ...rootHoldStages(input, facts, observed),
   ...rackStages(input, facts, observed),
   ...lostStages(input, facts, observed),
   ...keptStages(input, facts, observed),

@@ -13,7 +13,7 @@ import { unmendableLedgers } from './doubt/desired.ts';
 import { observe } from './observe.ts';
 import { bookieOn, type Observed } from './observed.ts';
 import { type BookkeeperOptions, optionsSchema, problemsOf } from './options.ts';
-import { placesOf } from './places.ts';
+import { placesOf, volumesOf } from './places.ts';
 import { registryOf } from './registry.ts';
 
 const profile: Profile<BookkeeperOptions, Observed> = {
@@ -46,6 +46,7 @@ const profile: Profile<BookkeeperOptions, Observed> = {
   check: async (input, base, ports, ctx) => (await import('./check.ts')).check(input, base, ports, ctx),
   cluster: async (...given) => (await import('./check.ts')).cluster(...given),
   data: {
+    places: ({ options }) => ({ directories: volumesOf(options) }),
     launchCondition,
     isDrained: (_input, _facts, { volumes, zookeeper: { nodes } }) => {
       const all = lastKnown(volumes)?.value ?? [];

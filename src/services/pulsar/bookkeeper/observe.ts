@@ -4,6 +4,7 @@ import type { Files } from '../../../host/files/port.ts';
 import type { CallContext } from '../../../model/call.ts';
 import { lastKnown, type Reading } from '../../../model/reading.ts';
 import type { UnitState } from '../../../model/units.ts';
+import { systemPaths } from '../../../model/volume.ts';
 import { needsCanary, startCanaryMs } from '../../common/desired-canary.ts';
 import { markerName, parseMarker } from '../../common/marker.ts';
 import {
@@ -50,9 +51,6 @@ type Input = ProfileInput<BookkeeperOptions>;
 const stateMs = 900;
 /** Enough for a failed start's cause and a few stack traces. */
 const journalLines = 200;
-
-/** A directory on the same file system as one of these has no volume of its own. /var is often a partition. */
-const systemPaths = ['/', '/var', '/var/lib'];
 
 const observeVolume = async (files: Files, path: string): Promise<BookieVolume> => {
   const [entries, marker, version, space, system] = await Promise.all([

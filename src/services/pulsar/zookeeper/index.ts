@@ -37,6 +37,7 @@ export const zookeeperProfile: Profile<ZookeeperOptions, Observed> = {
   check,
   cluster,
   data: {
+    places: ({ options }) => ({ directories: [options.data, options.log ?? options.data] }),
     launchCondition: ({ service }, facts, observed) => launchCondition(service, facts, observed),
     isDrained: ({ service }, facts, observed) => mayLeave(service, facts, observed),
   },

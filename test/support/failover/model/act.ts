@@ -55,6 +55,7 @@ export const carryOut = (world: World, host: Host, decision: RoleDecision, asked
       create(world, host, decision.entry);
       break;
     case 'acknowledge':
+      if (disk.acknowledged === undefined) disk.lostIn = decision.epoch;
       disk.acknowledged = { epoch: decision.epoch, voters: decision.voters };
       break;
     case 'close':

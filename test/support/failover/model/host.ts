@@ -68,6 +68,10 @@ export interface Disk {
   acknowledged: { readonly epoch: number; readonly voters: number } | undefined;
   note: ActivationNote | undefined;
   closed: readonly number[];
+  /** Its root volume is about to be replaced. */
+  isPrepared: boolean;
+  /** The epoch in which it lost its state, until it has heard the in-sync sets. */
+  lostIn: number | undefined;
 }
 
 export interface Host {
@@ -156,7 +160,13 @@ export const makeHost = (
       proofs: new RenewalsGranted(offset),
       published: peerStatus(id, { acknowledged: 1, voters: 1, holder }, published),
     },
-    disk: { acknowledged: { epoch: 1, voters: 1 }, note: undefined, closed: [] },
+    disk: {
+      acknowledged: { epoch: 1, voters: 1 },
+      note: undefined,
+      closed: [],
+      isPrepared: false,
+      lostIn: undefined,
+    },
     lease: undefined,
     closesAt: undefined,
   };

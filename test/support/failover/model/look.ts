@@ -172,6 +172,7 @@ export const lookOf = (world: World, host: Host, how?: 'asking'): RoleInput => {
     peersAsked,
     ...(listens && { confirmation: { asked: now.mono, peers: isHolder ? peersOf(world, host) : [] } }),
     ...(disk.acknowledged === undefined ? {} : { acknowledged: disk.acknowledged }),
+    ...(disk.acknowledged === undefined && world.rules.heedsLostState && { hasNoState: true }),
     ...(disk.note === undefined ? {} : { opening: disk.note }),
     ...(world.rules.elects === 'first'
       ? {}
@@ -199,7 +200,7 @@ export const statusOf = (host: Host, input: RoleInput): PeerStatus => ({
   ...host.agent.published,
   acknowledged: input.acknowledged?.epoch ?? 0,
   voters: input.acknowledged?.voters ?? 0,
-  record: host.agent.record === undefined && host.disk.acknowledged === undefined ? 'new' : 'read',
+  record: input.acknowledged === undefined ? 'new' : 'read',
   closedEpochs: host.disk.closed,
   services: {
     mysql: host.server.up

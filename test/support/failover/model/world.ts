@@ -49,6 +49,8 @@ export interface Rules {
   readonly next: Change;
   /** An entry of a newer version says that something is not known (the record rule). */
   readonly heedsNewer: boolean;
+  /** An agent without its state asks the voters before it votes (the lost-state rule). */
+  readonly heedsLostState: boolean;
   /** What becomes of the list of voters, and whether the one before counts (the record rule). */
   readonly voters: VotersRules;
   /** The hosts that run 0.4.0: each pass asks the peers and the store, and a fence may take longer. */
@@ -71,6 +73,7 @@ export const houseRules: Rules = {
   keepsNotAfter: true,
   next: sameVersion,
   heedsNewer: true,
+  heedsLostState: true,
   voters: votersRules,
   held: heldRules,
 };

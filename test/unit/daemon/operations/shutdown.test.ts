@@ -118,6 +118,7 @@ it('a notice survives a cloud outage and can be withdrawn; a shutdown cannot', a
     clock: hastyClock(),
     log: { warn: () => undefined },
     wakeups: { wake: () => undefined },
+    state: { now: () => emptyState },
     notice: async () => {
       const answer = answers.shift();
       if (answer instanceof Error) throw answer;

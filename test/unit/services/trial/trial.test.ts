@@ -63,6 +63,7 @@ const twoCaches = async () => {
       state,
       recordCopy: { path: join(host.root, 'record.json'), writes: false },
       engine: (ports, config) => createEngine({ adapters, state, ports, config, env: {}, online: true }),
+      begin: async () => ({ rewind: undefined }),
       see: () => false,
       own: () => ({}),
       proofs: new RenewalsGranted(0),

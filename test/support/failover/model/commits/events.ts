@@ -6,6 +6,7 @@ import { orderSwitchover } from '../election.ts';
 import { befall, type Event } from '../events.ts';
 import { killAgent } from '../host.ts';
 import { PostgresqlWorld } from '../postgresql/world.ts';
+import { befallRoot, isRootKind, type RootKind } from '../roots.ts';
 import { stepMs } from '../world.ts';
 import { afterPowerLoss, type Member, startReplication, stopReplication } from './database.ts';
 import type { Failing } from './orchestrator.ts';
@@ -27,6 +28,7 @@ export interface CommitEvent {
     | 'agent is downgraded'
     | 'agent is upgraded'
     | 'the agents switch over'
+    | RootKind
     | (typeof commitKinds)[number]
     | `Orchestrator ${Failing}`;
   /** `primary`: whoever the record names by then. */
@@ -54,10 +56,14 @@ const powerLosses: readonly CommitEvent['kind'][] = [
   'host is terminated',
 ];
 
-const befallCommits = (world: CommitWorld, { kind, who, other, after }: CommitEvent): void => {
+export const befallCommits = (world: CommitWorld, { kind, who, other, after }: CommitEvent): void => {
   const holder = world.store.record.writers.at(-1)?.holder.instance;
   const member = who === 'primary' ? world.members.find(({ id }) => id === holder) : world.members[who];
   if (member === undefined || member.terminated) return;
+  if (isRootKind(kind)) {
+    befallRoot(world, member, kind);
+    return;
+  }
   switch (kind) {
     case 'applier is locked':
       member.db.lockedUntil = world.now + 40_000;

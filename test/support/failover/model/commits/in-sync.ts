@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { lastActivated } from '../../../../../src/cluster/record/epochs.ts';
 import type { PrimaryState } from '../../../../../src/failover/in-sync/evidence.ts';
 import { whyUnfit } from '../../../../../src/failover/in-sync/fitness.ts';
-import { setToKeep } from '../../../../../src/failover/in-sync/follow.ts';
+import { hasHeardSets, setToKeep } from '../../../../../src/failover/in-sync/follow.ts';
 import { type InSyncReport, mutedIn } from '../../../../../src/failover/in-sync/set.ts';
 import { serverReport } from '../../../../../src/failover/role/server-report.ts';
 import type { RoleInput } from '../../../../../src/failover/role/types.ts';
@@ -18,18 +18,20 @@ export const isMuted = (input: RoleInput): boolean => {
   const record = lastKnown(input.roles)?.value;
   const inSync = input.durability?.inSync;
   const opened = record && lastActivated(record);
+  if (inSync?.forgot) return true;
   if (inSync === undefined || opened?.lossless === undefined) return false;
   return mutedIn(setToKeep(input, inSync.set), opened.epoch).includes(input.self.instance);
 };
 
-export const inSyncReportOf = ({ input, up, db }: Pass): InSyncReport | undefined => {
+export const inSyncReportOf = ({ input, up, db, isPrepared }: Pass): InSyncReport | undefined => {
   const { local, self } = input;
   const inSync = input.durability?.inSync;
   const isMute = !up || !(db.acknowledges || db.connection?.acknowledges);
   const streams = local.streams === true;
   const lagSeconds = streams && db.applies ? db.lagSeconds : undefined;
   const replica = { isMuted: isMuted(input), passive: undefined, streams, lagSeconds, room: undefined };
-  const unfit = up && !local.open ? whyUnfit(replica) : undefined;
+  const whyNot = isPrepared ? 'stopping' : whyUnfit(replica);
+  const unfit = up && !local.open ? whyNot : undefined;
   return (
     inSync && {
       ...inSync,
@@ -79,6 +81,9 @@ export const keepSet = (world: CommitWorld, member: Member, { input, record, up,
     ? world.commitRules.inSync(input, primary, notes.unfit?.start === start ? notes.unfit.since : {})
     : undefined;
   const known = setToKeep(input, inSync.set);
+  const { lostIn } = member.disk;
+  if (lostIn !== undefined && isDeepStrictEqual(known, inSync.set) && hasHeardSets(input, member.id, lostIn))
+    member.disk.lostIn = undefined;
   if (!isDeepStrictEqual(known, inSync.set)) notes.inSync = known;
   else if (decision !== undefined)
     Object.assign(notes, { inSync: decision.next ?? known, unfit: { start, since: decision.unfitSince } });

@@ -33,6 +33,7 @@ export interface Pass {
   readonly input: RoleInput;
   readonly record: RoleRecord | undefined;
   readonly up: boolean;
+  readonly isPrepared: boolean;
   readonly db: Readonly<Database>;
   readonly marks: readonly string[];
   /** What the primary's server answered, if it was asked. */
@@ -105,6 +106,8 @@ export const passOf = (world: CommitWorld, member: Member): Pass => {
   const { server, db } = member;
   const seen = lookOf(world, member);
   const record = lastKnown(seen.roles)?.value;
+  const { acknowledged, lostIn, isPrepared } = member.disk;
+  const forgot = world.commitRules.awaitsSets && (acknowledged === undefined || lostIn !== undefined);
   const source = sourceAddress(member);
   const input: RoleInput = {
     ...seen,
@@ -121,7 +124,9 @@ export const passOf = (world: CommitWorld, member: Member): Pass => {
       option: world.option,
       report: reportOf(world, member, record),
       released: member.disk.closed,
-      ...(!db.isOlder && { inSync: db.notes.inSync ? { set: db.notes.inSync } : {} }),
+      ...(!db.isOlder && {
+        inSync: { ...(db.notes.inSync && { set: db.notes.inSync }), ...(forgot && { forgot }) },
+      }),
       ...(!db.isOlder && { mostAcks: world.mostAcks, servesReplicasEarly: true }),
     },
   };
@@ -131,6 +136,7 @@ export const passOf = (world: CommitWorld, member: Member): Pass => {
     input: withElection(world, member, input),
     record,
     up: server.up,
+    isPrepared,
     db: { ...db },
     marks,
     primaryHas,

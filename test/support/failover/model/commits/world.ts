@@ -50,6 +50,10 @@ export interface CommitRules {
   readonly marks: (member: Member) => readonly string[];
   readonly onlyVotersAcknowledge: boolean;
   readonly inSync: typeof decideInSync;
+  /** The parts of the lost-state rule. */
+  readonly renewsSavedState: boolean;
+  readonly asksVoters: boolean;
+  readonly awaitsSets: boolean;
 }
 
 export const commitRules: CommitRules = {
@@ -58,6 +62,9 @@ export const commitRules: CommitRules = {
   marks: marksOf,
   onlyVotersAcknowledge: true,
   inSync: decideInSync,
+  renewsSavedState: true,
+  asksVoters: true,
+  awaitsSets: true,
 };
 
 export class CommitWorld extends World {
@@ -87,7 +94,15 @@ export class CommitWorld extends World {
     super(
       count,
       seed,
-      { ...houseRules, decide: rules.decide, roleStore, elects, goesFirst, isFormer },
+      {
+        ...houseRules,
+        decide: rules.decide,
+        roleStore,
+        elects,
+        goesFirst,
+        isFormer,
+        heedsLostState: rules.asksVoters,
+      },
       spares,
       {
         ...claim,

@@ -4,7 +4,7 @@ import { decideAcknowledgement } from '../../../../../src/failover/role/acknowle
 import { decideRole } from '../../../../../src/failover/role/decide.ts';
 import type { RoleInput } from '../../../../../src/failover/role/types.ts';
 import type { Step, StepOf } from '../../../../../src/model/step.ts';
-import { activationIn } from '../../../../../src/services/common/replication/notes.ts';
+import { activationIn, lostStateNote } from '../../../../../src/services/common/replication/notes.ts';
 import { roleWants } from '../../../../../src/services/postgresql/cluster/desired.ts';
 import { donorsOf } from '../../../../../src/services/postgresql/cluster/desired-fill.ts';
 import { memberPlacesOf } from '../../../../../src/services/postgresql/cluster/places.ts';
@@ -122,7 +122,14 @@ export const act = (world: PostgresqlWorld, node: Node, seen: RoleInput, pass: P
     }
   }
   const acknowledgement = decideAcknowledgement(seen);
-  if (acknowledgement !== undefined) carryOut(world, node, acknowledgement, seen.at.mono);
+  if (acknowledgement !== undefined) {
+    carryOut(world, node, acknowledgement, seen.at.mono);
+    const lost = lostStateNote(service).write({
+      epoch: acknowledgement.epoch,
+      incarnation: seen.incarnation,
+    });
+    if (seen.hasNoState) node.pg.notes = { ...node.pg.notes, ...lost };
+  }
   node.disk.closed = closedFor(node, node.agent.record?.value);
   world.observe();
 };

@@ -104,6 +104,7 @@ const factsOf = (world: PostgresqlWorld, node: Node, seen: RoleInput): Facts => 
     ...(seen.firstClaim && { firstClaim: seen.firstClaim }),
     ...(promotion && { promotion }),
     ...(switchover && { switchover }),
+    ...(node.disk.isPrepared && { notice: { kind: 'root', time: at.wall } }),
     identity: known({ ...self, hostname: node.id, tags: {} }, at),
     secrets: unknown('the model has no logins'),
     stability: { digest: seen.digest, stableForMs: 60_000 },

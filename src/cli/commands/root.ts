@@ -1,0 +1,89 @@
+/** `agent root check | prepare | cancel`: this host's part in the replacement of its root volume. */
+
+import { type Exit, OperatorError } from '../../model/errors.ts';
+import { namedImageTags } from '../../model/image-tags.ts';
+import type { RootReport } from '../../model/root-replacement.ts';
+import {
+  type Command,
+  type CommandContext,
+  emit,
+  flag,
+  optionFlag,
+  optionList,
+  repeated,
+} from '../command.ts';
+import { bugReporter } from '../failure.ts';
+import { askDaemon, needDaemon, refusalOf } from './daemon-client.ts';
+import { version } from './version.ts';
+
+/** More than the daemon takes to leave the in-sync set and to run a cycle, ms. */
+const deadlineMs = 180_000;
+
+const textOf = (action: string, { obstacles, prepared, savedIn }: RootReport): string => {
+  if (obstacles.length > 0)
+    return obstacles.map(({ because, remedy }) => `${because}\n  ${remedy}`).join('\n');
+  if (prepared)
+    return `the root volume can be replaced now${savedIn ? `; the agent's state is saved in ${savedIn}` : ''}`;
+  return action === 'check'
+    ? 'nothing would be lost with the root volume, and the cluster can spare this host'
+    : 'this host takes its part in the cluster';
+};
+
+const exitOf = ({ obstacles }: RootReport): Exit => {
+  if (obstacles.length === 0) return 'ok';
+  return obstacles.every(({ kind }) => kind === 'needed') ? 'tempfail' : 'refused';
+};
+
+/** An image must have the same, except for the release. */
+const tagsOf = async (ctx: CommandContext) => {
+  const { observeTags } = await import('../../image/run.ts');
+  return namedImageTags(
+    await observeTags(version.version, { ...ctx, doing: () => undefined, onBug: bugReporter(ctx) }),
+  );
+};
+
+export const command: Command = {
+  usage: ['check|prepare [--discard SERVICE]… [--downtime] [--force]', 'cancel'],
+  about:
+    'agent fleet image runs these on each host. You need them only to replace a root volume with another tool.\n' +
+    'A host that still has its root volume 30 minutes after "prepare" cancels by itself.\n\n' +
+    'Exits 4 if an operator has to act first, and 75 if the cluster cannot spare the host now.',
+  actions: {
+    check: 'list what keeps the root volume from being replaced',
+    prepare: "leave the in-sync set, and save the agent's state on the data volume",
+    cancel: 'undo "prepare"',
+  },
+  options: [
+    repeated('discard', 'SERVICE', 'give up the data that this described service has on the root volume'),
+    flag('downtime', 'accept that clients cannot do without this host'),
+    flag('force', 'do not ask whether the cluster can spare this host'),
+  ],
+  reach: ({ args }) => ({ effect: args[0] === 'check' ? 'looks' : 'changes', on: 'host' }),
+  run: async (ctx) => {
+    const [action = ''] = ctx.args;
+    const query = new URLSearchParams([
+      ...optionList(ctx.options, 'discard').map((name): [string, string] => ['discard', name]),
+      ...['downtime', 'force']
+        .filter((name) => optionFlag(ctx.options, name))
+        .map((name): [string, string] => [name, 'yes']),
+    ]);
+    const question = [
+      ctx,
+      action === 'check' ? 'GET' : 'POST',
+      `/root/${action}?${query}`,
+      { deadlineMs },
+    ] as const;
+    const answer = await askDaemon(...question);
+    if (answer?.status === 404)
+      throw new OperatorError(
+        'refused',
+        'the running agent is of an earlier release, which cannot save its state',
+        'systemctl restart --no-block hostkeel',
+      );
+    if (answer !== undefined && answer.status !== 200) throw refusalOf(answer);
+    const report = (answer?.body as RootReport | undefined) ?? (await needDaemon<RootReport>(...question));
+    const tags = action === 'check' ? await tagsOf(ctx) : undefined;
+    emit(ctx, { ...report, tags }, () => textOf(action, report));
+    return exitOf(report);
+  },
+};
