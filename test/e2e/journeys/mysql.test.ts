@@ -4,12 +4,14 @@ import { expect } from 'vitest';
 import { agentYaml, hurried, withoutOrchestrator } from '../../../lab/cluster/cluster.ts';
 import { untilOutOfSync } from '../../../lab/cluster/in-sync.ts';
 import { sql, untilAnswered } from '../../../lab/cluster/look.ts';
+import { registerImage } from '../../../lab/cluster/new-images.ts';
 import { primaryHostOf } from '../../../lab/cluster/standing.ts';
 import { typeRemedy, untilBroken } from '../../support/failover/premises.ts';
 import { dataOf } from '../../support/failover/waiting-commit.ts';
 import { statusSaying, typeRemedyOn } from '../../support/forecasts-on-hosts.ts';
 import { sendsToCloudWatch } from '../../support/journey/cloudwatch.ts';
 import { backupTarget, beginJourney, endJourney, form, life, roles } from '../../support/journey/database.ts';
+import { expectRolledOut, rollOut } from '../../support/journey/new-image.ts';
 import { showsTheLoad } from '../../support/journey/queries.ts';
 import { findsTheBlocker } from '../../support/journey/sessions.ts';
 import { operate } from '../../support/journey/steps.ts';
@@ -68,6 +70,17 @@ step('a primary that is cut off is fenced, replaced and locked out, and rejoins 
   expect((await roles())[0]).toBe(successor);
   expect(await Promise.all(life.hosts.map((host) => sql(host, locks)))).toEqual(['0', '0', '0']);
   expect(await dataOf(old)).toMatchObject({ created });
+});
+
+step('an operator gives every host a new image, with one switchover and no copy', async () => {
+  const made = () => Promise.all(life.hosts.map(async (host) => (await dataOf(host)).created));
+  const before = await made();
+  const image = await registerImage(life.cluster);
+  expect(await rollOut(life.cluster, image)).toContain('1 switchover');
+  await expectRolledOut(life.cluster, image);
+  const [, one] = await roles();
+  expect(await operate(one, 'root check')).toContain('the cluster can spare this host');
+  expect(await made()).toEqual(before);
 });
 
 endJourney();

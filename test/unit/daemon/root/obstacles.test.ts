@@ -1,0 +1,84 @@
+/** What keeps a root volume from being replaced: data on it, and a cluster that needs the host. */
+import { expect, it } from 'vitest';
+import { clusterObstacle, lossObstacles, type RootHost } from '../../../../src/daemon/root/obstacles.ts';
+import type { Overview } from '../../../../src/model/overview.ts';
+import { emptyState } from '../../../../src/model/state.ts';
+import * as by from '../../../support/builders/mysql.ts';
+import { hastyClock } from '../../../support/fakes/clock.ts';
+import { FakeFiles } from '../../../support/fakes/files.ts';
+
+const places = {
+  directories: ['/data', '/data/log'],
+  links: '/data',
+  savedTransactions: { directory: '/saved', prefix: 'db-' },
+};
+const web = { dependsOn: [], units: [], files: [], folders: [], found: [], data: [{ path: '/srv/web' }] };
+
+const found = async (arrange: (files: FakeFiles) => unknown, discards: readonly string[] = []) => {
+  const files = new FakeFiles(hastyClock());
+  for (const path of ['/data', '/saved', '/srv/web']) files.put(path, '', { type: 'directory' });
+  files.mounts.set('/data', 2);
+  arrange(files);
+  const facts = { ...by.facts(), state: { ...emptyState, services: { web } } };
+  const host: RootHost = {
+    files,
+    facts,
+    config: by.config(),
+    services: [{ name: 'db', places }, { name: 'web' }],
+  };
+  const obstacles = await lossObstacles(host, { discards, downtime: false, forced: false });
+  return obstacles.map(({ because }) => because);
+};
+
+it('finds nothing where all data has a volume of its own', async () => {
+  expect(await found(() => undefined)).toEqual([]);
+});
+
+it.each<[string, (files: FakeFiles) => unknown, string]>([
+  ['a database', (files) => files.mounts.clear(), '/data holds data of db'],
+  [
+    'what a link in its data leads to',
+    (files) => files.put('/data/space', '', { type: 'link' }).mounts.set('/data/space', 1),
+    '/data/space holds data of db',
+  ],
+  ['a described service', (files) => files.put('/srv/web/upload', 'x'), '/srv/web holds data of web'],
+  ['saved transactions', (files) => files.put('/saved/db-1.sql', 'x'), '/saved/db-1.sql holds transactions'],
+])('names %s once, and lets only a described service be given up', async (_, arrange, because) => {
+  expect(await found(arrange)).toEqual([expect.stringContaining(because)]);
+  expect(await found(arrange, ['db', 'web'])).toHaveLength(because.includes('web') ? 0 : 1);
+});
+
+const member = (name: string, more = {}) =>
+  ({ instance: name, name, self: name === 'a', parts: [], state: '', health: 'pass', ...more }) as const;
+const three = [member('a'), member('b', { primary: true }), member('c')];
+const healthy: Overview = {
+  cluster: 'orders',
+  outcome: 'pass',
+  sentence: '',
+  at: 9,
+  survives: true,
+  members: three,
+  problems: [],
+};
+const { survives: _, ...uncounted } = healthy;
+
+it.each<[string, Overview, string | undefined]>([
+  ['a replica of a healthy cluster', healthy, undefined],
+  ['a replica where nothing fails over', { ...healthy, survives: false }, undefined],
+  ['a primary', { ...healthy, members: [member('a', { primary: true }), member('b')] }, 'primary'],
+  ['a replica of a degraded cluster', { ...healthy, outcome: 'degraded' }, 'needed'],
+  [
+    'a host beside a prepared one',
+    { ...healthy, members: [member('a'), member('b', { notice: { kind: 'root', time: 1 } })] },
+    'needed',
+  ],
+  ['a single server', { ...healthy, members: [member('a', { primary: true })] }, 'downtime'],
+  [
+    'a host of Pulsar whose loss would not be survived',
+    { ...healthy, writerless: true, survives: false },
+    'downtime',
+  ],
+  ['a host of Pulsar while the ledgers are counted', { ...uncounted, writerless: true }, 'needed'],
+])('says whether the cluster can spare %s', (_title, overview, kind) => {
+  expect(clusterObstacle(overview)?.kind).toBe(kind);
+});
