@@ -12,6 +12,7 @@ export { attachAwsIn } from '../aws/in-bed.ts';
 export { agentYamlFor, layCluster, spreadOverZones, withPostgresql } from '../cluster/cluster.ts';
 export { attachDataDisks } from '../cluster/data-disks.ts';
 export { installingImage } from '../cluster/images.ts';
+export { registerImage } from '../cluster/new-images.ts';
 export { startAsOperator } from '../cluster/operator.ts';
 export { laySuccessor } from '../cluster/successor.ts';
 export { clientHints, layPulsarBed } from '../pulsar/bed.ts';

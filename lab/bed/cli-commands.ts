@@ -95,6 +95,19 @@ const replace = async (args: readonly string[]): Promise<number> => {
   return 0;
 };
 
+const image = async (args: readonly string[]): Promise<number> => {
+  const options = { bad: { type: 'boolean' }, untagged: { type: 'boolean' } } as const;
+  const { name, bad = false, untagged } = parse('image', args, options, 0).values;
+  const bed = attachBed(name);
+  const aws = await awsOf(bed);
+  const { registerImage } = await import('./cli-cluster.ts');
+  const id = await registerImage({ bed, aws }, { bad, ...(untagged && { tags: {} }) });
+  await aws.world.setLaunchImage('orders', id);
+  console.log(id);
+  console.error(`to roll it out: npm run bed -- agent --name ${name} fleet image --group orders --to ${id}`);
+  return 0;
+};
+
 const logs = async (args: readonly string[]): Promise<number> => {
   const { values, positionals } = parse('logs', args, {}, 2);
   const [host, unit] = positionals;
@@ -162,6 +175,12 @@ export const commands: Readonly<Record<string, Command>> = {
     usage: 'replace HOST [--same-address]',
     about: "terminate a cluster's host, and boot a blank one in its place",
     run: replace,
+  },
+  image: {
+    usage: 'image [--bad] [--untagged]',
+    about:
+      "register a new image for a cluster's launch template, and print its id; a bad one's agent never starts",
+    run: image,
   },
   secret: {
     usage: 'secret KEY [VALUE]',

@@ -1,6 +1,8 @@
 /** The configuration's schema with all its defaults. `agent config schema` is generated from it. */
 import * as z from 'zod';
+import { parseDuration, showDuration } from '../lib/quantity.ts';
 import { defaultParallelStages, type ServiceConfig } from '../model/config.ts';
+import { defaultImageMaxAgeMs } from '../model/image.ts';
 import type { Json } from '../model/json.ts';
 import { isMemberId } from '../model/member-id.ts';
 import { metricsSection } from './metrics.ts';
@@ -187,9 +189,23 @@ const host = z
       .describe(
         `how many stages run in parallel, not counting those of clustered services; default ${defaultParallelStages}`,
       ),
+    image_max_age: parsed<number | 'off'>(
+      'text or number',
+      { wanted: 'a duration of at least 1d, such as 90d, or off', example: '90d' },
+      (value) => {
+        if (value === 'off') return value;
+        const ms = parseDuration(String(value)) ?? 0;
+        return ms >= 86_400_000 ? ms : undefined;
+      },
+    )
+      .optional()
+      .describe(
+        `the age from which status calls the host's machine image old, or off; default ${showDuration(defaultImageMaxAgeMs)}`,
+      ),
     volumes: volumesSchema,
   })
-  .transform(({ memory, parallel_stages, volumes }) => ({
+  .transform(({ memory, parallel_stages, image_max_age, volumes }) => ({
+    ...(image_max_age && { imageMaxAgeMs: image_max_age }),
     ...(volumes && { volumes }),
     ...(memory === undefined ? {} : { memoryBytes: memory }),
     ...(parallel_stages === undefined ? {} : { parallelStages: parallel_stages }),

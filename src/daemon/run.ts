@@ -53,7 +53,7 @@ import { Reloads } from './reloads.ts';
 import { hookIntakeOf, roleHooksOf } from './roles.ts';
 import { ConfigurationWatch, type ConfigurationWatchDeps } from './rollout/watch.ts';
 import { DataSize } from './status/data-size.ts';
-import { ImageCheck, imageCheckFile } from './status/image.ts';
+import { ImageCheck, imageBuiltAt, imageCheckFile } from './status/image.ts';
 import { type OverviewReader, type OverviewReaderDeps, overviewViewOf } from './status/overview.ts';
 import type { ViewDeps } from './status/view.ts';
 import { type Notify, Supervision } from './systemd/notify.ts';
@@ -256,6 +256,7 @@ export const runDaemon = async (deps: DaemonDeps, signal: AbortSignal): Promise<
     board,
     wakeups,
     image,
+    imageBuiltAt: imageBuiltAt(paths.root),
     guard,
     switchesTo,
     notices,

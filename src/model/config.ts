@@ -112,6 +112,7 @@ export interface AgentConfig {
   readonly host: {
     readonly memoryBytes?: number;
     readonly parallelStages?: number;
+    readonly imageMaxAgeMs?: number | 'off';
     readonly volumes?: readonly VolumeConfig[];
   };
   readonly services: { readonly [name: string]: ServiceConfig };

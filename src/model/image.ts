@@ -77,6 +77,26 @@ export interface ImageRecord {
 export const specPath = '/etc/hostkeel/image.yaml';
 export const recordPath = '/etc/hostkeel/image.json';
 
+/** Unless `host.image_max_age` says otherwise. */
+export const defaultImageMaxAgeMs = 60 * 86_400_000;
+
+/** What a host tells about the age of its image. */
+export interface ImageAge {
+  /** Unix time in ms. */
+  readonly builtAt: number;
+  /** It is older than the host's `host.image_max_age`. */
+  readonly old: boolean;
+}
+
+export const imageAge = (
+  builtAt: number,
+  now: number,
+  maxAgeMs: number | 'off' = defaultImageMaxAgeMs,
+): ImageAge => ({
+  builtAt,
+  old: maxAgeMs !== 'off' && now - builtAt > maxAgeMs,
+});
+
 export interface ImageFinding {
   /** `package mariadb-server`, a path, a unit, a kernel setting. */
   readonly subject: string;

@@ -1,5 +1,6 @@
 /** The overview of a cluster, which `agent status` prints first and the web page draws. */
 
+import type { ImageAge } from './image.ts';
 import type { ScheduledRestart } from './maintenance.ts';
 import type { Notice } from './notice.ts';
 import type { SourceStatus } from './source.ts';
@@ -46,6 +47,8 @@ export interface OverviewMember {
   readonly delaySeconds?: number;
   /** What the member waits for, or what is wrong with it, in a few words. */
   readonly note?: string;
+  /** Its machine image. Absent if it has no record of one, or does not answer. */
+  readonly image?: ImageAge;
   /** Its announced loss. */
   readonly notice?: Notice;
   /** For a primary: whether it holds its lease. Absent if it needs none, or does not report it. */

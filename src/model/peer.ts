@@ -1,6 +1,7 @@
 /** The status that an agent publishes to the other agents on /peer. */
 
 import type { Ballot, SwitchoverOrder } from './election.ts';
+import type { ImageAge } from './image.ts';
 import type { ScheduledRestart } from './maintenance.ts';
 import type { Notice } from './notice.ts';
 import type { ServiceReports } from './report.ts';
@@ -45,6 +46,8 @@ export interface FailingCheck {
 /** For the overview that people see on other hosts. No decision rests on it. */
 export interface HealthSummary {
   readonly hostname: string;
+  /** Absent on a host that has no record of its image. */
+  readonly image?: ImageAge;
   /** Age of `checks` and `stages`, ms; absent until the first cycle has ended. */
   readonly checkedMs?: number;
   readonly checks: readonly FailingCheck[];

@@ -1,13 +1,28 @@
-/** Reads what hostkeel-image.service found at boot: whether this host still matches the image that it was launched from. */
+/** When this host's image was built, and what hostkeel-image.service found at boot: whether the host still matches it. */
 
-import { readFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
 import { parseJson } from '../../lib/json.ts';
 import { counted } from '../../lib/style.ts';
+import { recordPath } from '../../model/image.ts';
 import type { Log } from '../../model/log.ts';
 import type { ImageReport } from '../../status/reports/image.ts';
 
 /** The file that holds the service's result once it is done. */
 export const imageCheckFile = 'image.json';
+
+/**
+ * Unix time in ms; undefined without a record. The build writes the record last, so the file's time serves also for the images of
+ * earlier releases. Tools for reproducible builds set it to 1970, which tells nothing.
+ */
+export const imageBuiltAt = (root: string): number | undefined => {
+  try {
+    const { mtimeMs } = statSync(join(root, recordPath));
+    return mtimeMs < 86_400_000 ? undefined : Math.floor(mtimeMs);
+  } catch {
+    return undefined;
+  }
+};
 
 const textOf = (path: string): string => {
   try {

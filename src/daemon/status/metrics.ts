@@ -141,6 +141,18 @@ export const imageSamples = (found: ImageReport | undefined): readonly Sample[] 
         },
       ];
 
+export const imageAgeSamples = (builtAt: number | undefined): readonly Sample[] =>
+  builtAt === undefined
+    ? []
+    : [
+        {
+          name: 'image_built_timestamp_seconds',
+          help: "Unix time at which this host's machine image was built. Absent without a record of that.",
+          type: 'gauge',
+          values: [{ value: seconds(builtAt) }],
+        },
+      ];
+
 const ofGuard = ({ remainingMs, longestPauseMs }: Pick<Guard, 'remainingMs' | 'longestPauseMs'>) => [
   gauge(
     'longest_pause_seconds',

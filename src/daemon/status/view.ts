@@ -9,6 +9,7 @@ import type { Clock } from '../../host/clock/port.ts';
 import type { Wakeups } from '../../host/clock/wakeups.ts';
 import type { Poolers } from '../../host/sessions/poolers.ts';
 import type { StateHolder } from '../../host/state/holder.ts';
+import { imageAge } from '../../model/image.ts';
 import type { News, PeerStatus } from '../../model/peer.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { SecretBundle } from '../../model/secret.ts';
@@ -24,7 +25,7 @@ import type { ConfigurationWatch } from '../rollout/watch.ts';
 import type { VolumeWatch } from '../volumes/watch.ts';
 import { ArbiterProbe, aboutOf, RestartProbe, reasonsOf } from './health-summary.ts';
 import { appliedKeys } from './keys.ts';
-import { daemonSamples, imageSamples, roleSamples } from './metrics.ts';
+import { daemonSamples, imageAgeSamples, imageSamples, roleSamples } from './metrics.ts';
 import { OlderAgents, type OlderAgentsDeps } from './older-agents.ts';
 import { ServingCache } from './serving.ts';
 
@@ -44,6 +45,7 @@ export interface ViewDeps {
   readonly state?: Pick<StateHolder, 'now'>;
   /** Undefined when no daemon runs. */
   readonly image?: OwnView['image'];
+  readonly imageBuiltAt?: number | undefined;
   /** Undefined when no guard keeps leases. */
   readonly guard?: Pick<Guard, 'serving' | 'remainingMs' | 'longestPauseMs' | 'lastPoll'> &
     Partial<Pick<Guard, 'view'>>;
@@ -104,7 +106,7 @@ const keyFor = (deps: ViewDeps): PeerKey | undefined => {
 };
 
 const aboutOwn = (
-  { agent, board, clock, guard, switchesTo }: ViewDeps,
+  { agent, board, clock, guard, switchesTo, imageBuiltAt }: ViewDeps,
   arbiter: ArbiterProbe,
   starts: RestartProbe,
 ): Pick<PeerStatus, 'about'> => {
@@ -118,7 +120,8 @@ const aboutOwn = (
     lease: guard?.view,
     switchesTo: switchesTo?.(),
   });
-  return { about: arbiter.amend(starts.amend(summary)) };
+  const image = imageBuiltAt && imageAge(imageBuiltAt, clock.now().wall, agent.config.host.imageMaxAgeMs);
+  return { about: { ...arbiter.amend(starts.amend(summary)), ...(image && { image }) } };
 };
 
 const newsOf = ({ news, agent }: ViewDeps): Pick<OwnView, 'news'> => {
@@ -195,6 +198,7 @@ export const viewOf = (deps: ViewDeps): OwnView => {
       ...daemonSamples(deps.board, deps.clock.now(), deps.guard),
       ...roleSamples(deps.agent.facts, deps.guard?.lastPoll),
       ...imageSamples(deps.image?.()),
+      ...imageAgeSamples(deps.imageBuiltAt),
     ],
   };
 };

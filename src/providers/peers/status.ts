@@ -38,6 +38,8 @@ const areScheduled = isAbsentOr(
     Array.isArray(v) && v.every((one) => hasTexts(one, 'unit') && isTime(one.opens) && isTime(one.closes)),
 );
 
+const isImageAge: Check = (v) => isFields(v) && isTime(v.builtAt) && typeof v.old === 'boolean';
+
 const isVolume: Check = (v) =>
   isFields(v) &&
   isText(v.path) &&
@@ -74,6 +76,7 @@ const shown: { readonly [K in 'about' | 'reasons' | 'serving']: Check } = {
     isFields(v) &&
     isText(v.hostname) &&
     isAbsentOr(isCount)(v.checkedMs) &&
+    isAbsentOr(isImageAge)(v.image) &&
     isAbsentOr((lease) => lease === 'held' || lease === 'lost')(v.lease) &&
     Array.isArray(v.checks) &&
     v.checks.every(

@@ -14,6 +14,7 @@ import { evaluateAlone } from './alone.ts';
 import { type Cause, type Finding, withCauses } from './causes.ts';
 import { evaluateConfiguration } from './configuration.ts';
 import { forecastsOn } from './forecasts.ts';
+import { imageOf, oldImageRemarks } from './images.ts';
 import {
   type ClusterEvaluation,
   type Host,
@@ -186,6 +187,7 @@ const rowOf = (
     health,
     ...(note === undefined ? {} : { note: withNames(note, names) }),
     ...(host.status?.notice && { notice: host.status.notice }),
+    ...imageOf(host),
     ...evaluation.rows.get(id),
   };
 };
@@ -203,7 +205,8 @@ const aloneOverview = (
   services: readonly ServiceEvaluation[],
 ): Overview => {
   const { facts, own } = input;
-  const { problems: left, ...remarks } = leftBehind(input.records, input.profiles);
+  const { problems: left, remarks: kept = [] } = leftBehind(input.records, input.profiles);
+  const remarks = [...kept, ...oldImageRemarks(input, [host])];
   const unread = Object.entries({ 'the group': facts.members, 'the secret': facts.secrets }).flatMap(
     ([what, reading]): readonly Problem[] =>
       reading.kind === 'unknown'
@@ -227,6 +230,7 @@ const aloneOverview = (
     parts: partsOf(host),
     state: stateOf(host, health),
     health,
+    ...imageOf(host),
   };
   return {
     cluster: own.cluster,
@@ -237,7 +241,7 @@ const aloneOverview = (
     members: [{ ...self, ...(address === undefined ? {} : { address }) }],
     services: services.map(({ row }) => row),
     problems: worstFirst(problems),
-    ...remarks,
+    ...(remarks.length === 0 ? {} : { remarks }),
   };
 };
 
@@ -282,6 +286,7 @@ export const overviewOf = (input: OverviewInput): Overview => {
     ...maintenance.map((restart) => withNames(maintenanceRemark(input, restart), names)),
     ...(evaluation.remarks ?? []).map((remark) => withNames(remark, names)),
     ...kept,
+    ...oldImageRemarks(input, hosts),
   ];
   const warnings = [
     ...zoneWarnings(evaluation.zoneRisks),

@@ -6,6 +6,7 @@ import { unnamedCluster } from '../../model/config.ts';
 import { isDiskWorking, type Overview, type OverviewMember } from '../../model/overview.ts';
 import type { Outcome } from '../../model/verdict.ts';
 import { type Group, groupsOf } from './groups.ts';
+import { builtOn, commonBuildDay } from './images.ts';
 import { serviceColumns } from './service-table.ts';
 
 /** Hosts and servers write these texts: none of them may move a terminal's cursor, or begin a line of its own. */
@@ -56,6 +57,7 @@ const table: readonly Column[] = [
   ['STATE', ({ state }) => state],
   ['LAG', ({ lagSeconds }) => (lagSeconds === undefined ? '' : `${lagSeconds} s`)],
   ['VERSION', versionsOf],
+  ['IMAGE', (member, { members }) => (commonBuildDay(members) ? '' : builtOn(member))],
   ['ZONE', ({ zone }) => zone ?? ''],
   ['NOTE', (member) => [member.note, diskText(member)].filter(Boolean).join('; ')],
 ];

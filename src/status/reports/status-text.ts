@@ -6,6 +6,7 @@ import { showDuration } from '../../lib/quantity.ts';
 import { counted, type Style } from '../../lib/style.ts';
 import type { OverviewReport } from '../../model/overview.ts';
 import { waitingStages } from '../../model/plan.ts';
+import { commonBuildDay } from '../overview/images.ts';
 import { overviewLines, printable } from '../overview/text.ts';
 import { shownOutcome } from './check.ts';
 import { clusterPauseLines } from './cluster-pause.ts';
@@ -112,9 +113,11 @@ export const statusOverviewText = (
   const remarkLines = [...(host === undefined ? [] : remarks(host)), ...(overview.remarks ?? [])].map(
     (line) => printable(withNames(line, names)),
   );
+  const built = commonBuildDay(members);
   const foot = [
     ...(members.length === 0 || alone ? [] : ['* this host']),
     ...(overview.zones?.survives === true ? ['survives the loss of a zone'] : []),
+    ...(built === undefined ? [] : [`image of ${built}`]),
     ...(checkedMs === undefined ? [] : [`checks up to ${Math.ceil(checkedMs / 1_000)} s old`]),
     `live: ${page}`,
   ];

@@ -55,6 +55,7 @@ const ownSubnet = async (): Promise<string> => {
 describe('packer build', () => {
   it('makes an image with its tags and a manifest', () => {
     expect(made.ami.tags).toMatchObject({ 'hostkeel:image': wanted.image, 'hostkeel:commit': commit });
+    expect(made.ami.tags).toMatchObject({ 'hostkeel:server': 'mariadb-11.8', 'hostkeel:collation': 'none' });
     expect(made.manifest).toMatchObject({ artifact_id: `eu-west-1:${made.ami.id}`, custom_data: wanted });
   });
 

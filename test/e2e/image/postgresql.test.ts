@@ -12,10 +12,14 @@ import { postgresqlSourceImage } from '../../../lab/image/source.ts';
 import { presentDeb } from '../../../lab/package/packages.ts';
 
 it("its hosts form a cluster on data volumes, without the package's own cluster and key", async () => {
-  const { image } = await baked({
+  const { image, ami } = await baked({
     image: 'postgresql',
     distribution: 'debian-13',
     source: await postgresqlSourceImage(await presentDeb()),
+  });
+  expect(ami.tags).toMatchObject({
+    'hostkeel:server': 'postgresql-17',
+    'hostkeel:collation': 'glibc-2.41 icu-76',
   });
   const { bed, hosts, down } = await layCluster({
     name: 'pg-image',

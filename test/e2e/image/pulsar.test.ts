@@ -67,6 +67,8 @@ describe('the agent alone', () => {
     expect(alone.ami.tags).toMatchObject({
       'hostkeel:image': 'agent',
       'hostkeel:version': version,
+      'hostkeel:release': version,
+      'hostkeel:server': 'none',
       'hostkeel:sbom': sbom,
     });
     const host = await bed.addHost({ name: 'alone', image: alone.image });

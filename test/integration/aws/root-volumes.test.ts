@@ -177,15 +177,14 @@ describe('a task', () => {
       ids.push(await replace({ InstanceId }));
       await untilState(ids.at(-1) ?? '', 'succeeded');
     }
-    const pages = await Array.fromAsync(
-      paginateDescribeReplaceRootVolumeTasks(
-        { client: given().ec2, pageSize: 1 },
-        { Filters: [{ Name: 'instance-id', Values: [first.id] }] },
-      ),
+    const found = [];
+    const pages = paginateDescribeReplaceRootVolumeTasks(
+      { client: given().ec2, pageSize: 1 },
+      { Filters: [{ Name: 'instance-id', Values: [first.id] }] },
     );
-    expect(
-      pages.map((page) => page.ReplaceRootVolumeTasks?.map((task) => task.ReplaceRootVolumeTaskId)),
-    ).toEqual([ids[0], ids[2]].toSorted().map((id) => [id]));
+    for await (const page of pages)
+      found.push(page.ReplaceRootVolumeTasks?.map((task) => task.ReplaceRootVolumeTaskId));
+    expect(found).toEqual([ids[0], ids[2]].toSorted().map((id) => [id]));
   });
 });
 

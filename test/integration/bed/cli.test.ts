@@ -58,12 +58,12 @@ describe('npm run bed', () => {
   it('explains itself, and what was wrong in how it was called', async () => {
     const help = await bed('help');
     expect(help.code).toBe(0);
-    for (const verb of ['up', 'exec', 'logs', 'fault', 'mend', 'replace', 'list', 'down', 'clean'])
+    for (const verb of ['up', 'exec', 'logs', 'fault', 'mend', 'replace', 'image', 'list', 'down', 'clean'])
       expect(help.stdout).toContain(`\n  ${verb}`);
     expect(await bed('dance')).toMatchObject({
       code: 64,
       stderr:
-        'bed: no command dance; there are: up, exec, agent, logs, fault, mend, replace, list, down, clean\n',
+        'bed: no command dance; there are: up, exec, agent, logs, fault, mend, replace, image, secret, list, down, clean\n',
     });
     expect(await bed('up', '--hosts', 'many')).toMatchObject({
       code: 64,

@@ -3,6 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { loadImage } from '../../../src/image/load.ts';
+import { type InstalledServer, imageTagsOf } from '../../../src/model/image-tags.ts';
 
 const packer = join(import.meta.dirname, '../../../packer');
 
@@ -128,6 +129,19 @@ const safety: { readonly [file: string]: object } = {
 it.each(readdirSync(join(packer, 'images')))('%s bakes in what keeps its hosts safe', async (file) => {
   expect(Object.keys(safety)).toContain(file);
   expect(await loadImage(join(packer, 'images', file))).toMatchObject(safety[file] ?? {});
+});
+
+it.each(readdirSync(join(packer, 'images')))('%s declares the series that it installs', async (file) => {
+  const path = join(packer, 'images', file);
+  const { packages, archives } = await loadImage(path);
+  const pinned = [
+    ...packages.map(({ name, version }) => [
+      /^(postgresql)-\d+$|^(mariadb|mysql|percona)-.*server$/.exec(name)?.slice(1).join(''),
+      version.replace(/^\d+:/, ''),
+    ]),
+    ...archives.map(({ url }) => /(pulsar)-([\d.]+)/.exec(url)?.slice(1) ?? []),
+  ].flatMap(([product, version]) => (product ? [{ product, version } as InstalledServer] : []));
+  expect(readFileSync(path, 'utf8')).toContain(`\ntags: { server: ${imageTagsOf(pinned, '').server}, `);
 });
 
 it('docs/images.md names every variable of the template', () => {

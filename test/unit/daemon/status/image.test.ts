@@ -1,10 +1,10 @@
 /** What the daemon says of its host's image: once for each result, and nothing while there is none. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { ImageCheck } from '../../../../src/daemon/status/image.ts';
-import { imageSamples } from '../../../../src/daemon/status/metrics.ts';
+import { ImageCheck, imageBuiltAt } from '../../../../src/daemon/status/image.ts';
+import { imageAgeSamples, imageSamples } from '../../../../src/daemon/status/metrics.ts';
 import { metricsText } from '../../../../src/status/reports/metrics.ts';
 
 let folder = '';
@@ -44,6 +44,18 @@ it('logs each result once, and ignores a half-written file', () => {
     'warn this host differs from its image orders: 1 difference; see agent image verify',
     'info this host matches its image orders',
   ]);
+});
+
+it("takes the time of the build from the image's record, and has none without", () => {
+  const metrics = (): string => metricsText(imageAgeSamples(imageBuiltAt(folder)));
+  expect(metrics()).toBe('');
+  const record = join(folder, 'etc/hostkeel/image.json');
+  mkdirSync(join(record, '..'), { recursive: true });
+  writeFileSync(record, '{"v":1,"sealed":true,"packages":{}}');
+  utimesSync(record, 1_790_000_000, 1_790_000_000);
+  expect(metrics()).toContain('hostkeel_image_built_timestamp_seconds 1790000000\n');
+  utimesSync(record, 0, 0);
+  expect(metrics()).toBe('');
 });
 
 it('exports the number of differences as a metric', () => {
