@@ -3,10 +3,12 @@ import { basename } from 'node:path';
 import type { BoundService } from '../../engine/profile/bind.ts';
 import { orderInForce } from '../../failover/upgrade/order.ts';
 import type { Files } from '../../host/files/port.ts';
+import { shellWord } from '../../lib/shell.ts';
 import type { AgentConfig } from '../../model/config.ts';
 import type { Facts } from '../../model/facts.ts';
 import { isDue, noticeText } from '../../model/notice.ts';
 import type { Overview } from '../../model/overview.ts';
+import { lastKnown } from '../../model/reading.ts';
 import { docPage } from '../../model/remedies.ts';
 import type { RootObstacle, RootRequest } from '../../model/root-replacement.ts';
 import { systemPaths } from '../../model/volume.ts';
@@ -14,7 +16,7 @@ import { systemPaths } from '../../model/volume.ts';
 export interface RootHost {
   readonly files: Files;
   readonly config: Pick<AgentConfig, 'roles'>;
-  readonly facts: Pick<Facts, 'state' | 'members'>;
+  readonly facts: Pick<Facts, 'state' | 'members' | 'identity'>;
   readonly services: readonly Pick<BoundService, 'name' | 'places' | 'backup' | 'repository'>[];
 }
 
@@ -76,7 +78,8 @@ const dataObstacles = async (host: RootHost, { discards }: RootRequest): Promise
     }));
 };
 
-const transactionObstacles = async ({ files, services }: RootHost): Promise<readonly RootObstacle[]> => {
+const transactionObstacles = async ({ files, facts, services }: RootHost): Promise<readonly RootObstacle[]> => {
+  const self = lastKnown(facts.identity)?.value.instance;
   const found = await Promise.all(
     services.map(async ({ places }) => {
       const { directory, prefix = '' } = places?.savedTransactions ?? {};
@@ -86,7 +89,7 @@ const transactionObstacles = async ({ files, services }: RootHost): Promise<read
   return found.flat().map(({ path }) => ({
     kind: 'transactions',
     because: `${path} holds transactions that a failover has left out, and nobody has collected them`,
-    remedy: 'copy the file with agent fleet pull, and then delete it on the host',
+    remedy: `agent fleet pull ${shellWord(`${self}:${path}`)} saved && agent fleet run --select ${self} -- rm ${shellWord(path)}`,
   }));
 };
 

@@ -10,7 +10,7 @@ export interface Objection {
   readonly remedy: string;
 }
 
-const retag = `build it with the Packer template of this release, or see Tags in ${docPage('images')}`;
+const retag = `build it with the Packer template of this release, or tag it as described in ${docPage('images')}`;
 
 export const imageObjections = (
   id: string,

@@ -8,11 +8,13 @@ import { describeSeen, faultsOf, type Load, startLoad } from '../../../lab/clien
 import { isAcknowledged } from '../../../lab/client/row.ts';
 import type { Cluster } from '../../../lab/cluster/cluster.ts';
 import { sql, untilAnswered } from '../../../lab/cluster/look.ts';
+import { registerImage } from '../../../lab/cluster/new-images.ts';
 import { unitOf } from '../../../lab/cluster/server.ts';
 import { presentDeb } from '../../../lab/package/packages.ts';
 import { storedCluster, storedServers } from '../../../lab/package/stored.ts';
 import { version } from '../../../packaging/programs.ts';
 import { shownOf } from '../../support/failover/restart.ts';
+import { rollOut } from '../../support/journey/new-image.ts';
 import { operate, stepsWith } from '../../support/journey/steps.ts';
 import {
   asReplicator,
@@ -52,6 +54,13 @@ describe.each(stored)('%s of %s', (server, commit) => {
       expect(await operate(upgraded, 'version')).toContain(`hostkeel ${version} `);
     },
   );
+
+  step('agents of the old release stop the roll of an image before the first host', async () => {
+    const { tags } = JSON.parse(await operate(upgraded, 'image tags --format=json'));
+    const printed = await rollOut(cluster, await registerImage(cluster, { tags }), 4);
+    expect(printed.match(/its agent is of a release before 0\.5\.0/g)).toHaveLength(2);
+    expect(await cluster.aws.world.rootVolumes.tasks()).toEqual([]);
+  });
 
   if (commit === 'f03c596')
     step("while releases are mixed, it survives the loss of either release's primary", async () => {

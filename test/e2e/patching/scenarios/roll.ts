@@ -9,6 +9,7 @@ import { dataPathOf } from '../../../../lab/cluster/data-disks.ts';
 import { untilOutOfSync } from '../../../../lab/cluster/in-sync.ts';
 import { agent, untilAnswered, untilConverged } from '../../../../lab/cluster/look.ts';
 import { attachDataVolumes, imageIdOf, registerImage } from '../../../../lab/cluster/new-images.ts';
+import { asOperator } from '../../../../lab/cluster/operator.ts';
 import { topEpoch } from '../../../../lab/cluster/record.ts';
 import { driverOf } from '../../../../lab/database/index.ts';
 import { expectRolledOut, rollOut, startRoll } from '../../../support/journey/new-image.ts';
@@ -69,7 +70,7 @@ export const describeRolls = (options: ClusterOptions): void => {
 
   step('refuses an image that differs or has no tags, before the first host', async () => {
     const [, , last] = await roles();
-    const { tags } = JSON.parse(await last.run(['agent', 'image', 'tags', '--json']));
+    const { tags } = JSON.parse(await last.run(['agent', 'image', 'tags', '--format=json']));
     for (const [image, reason] of [
       [{ tags: {} }, 'has no tag hostkeel:server'],
       [{ tags: { ...tags, 'hostkeel:server': 'postgresql-18' } }, 'has postgresql-18'],
@@ -88,8 +89,10 @@ export const describeRolls = (options: ClusterOptions): void => {
         : `${dataPathOf(last)}/.hostkeel-unacknowledged-1.tar`;
     await last.run(['install', '-D', '/dev/null', file]);
     const image = await registerImage(cluster);
-    expect(await rollOut(cluster, image, 4)).toContain(`${idOf(last)}: ${file} holds transactions`);
-    await last.run(['rm', file]);
+    const refusal = await rollOut(cluster, image, 4);
+    expect(refusal).toContain(`${idOf(last)}: ${file} holds transactions`);
+    for (const command of /^ +(agent fleet pull .*)/m.exec(refusal)?.[1]?.split(' && ') ?? [])
+      expect(await asOperator(cluster, command.split(' ').slice(1))).toMatchObject({ code: 0 });
     expect(await rollOut(cluster, image, 0, '--dry-run')).toContain('3 hosts would get');
     expect(await roots().tasks()).toEqual([]);
   });
@@ -132,7 +135,7 @@ export const describeRolls = (options: ClusterOptions): void => {
     const saved = await one.readFile(savedStateOf(one));
     expect(saved).toContain('"acknowledged"');
     expect(saved).not.toMatch(/S3cret|SCRAM/);
-    expect(await operate(others[0] as Host, 'status', 1)).toContain('is about to get a new image');
+    expect(await operate(others[0] as Host, 'status')).toContain('is about to get a new image');
     await one.pullPlug();
     await one.boot();
     await untilAnswered(one, ['root', 'check'], 0, 'can be replaced now');

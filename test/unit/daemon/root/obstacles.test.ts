@@ -4,7 +4,7 @@ import { clusterObstacle, lossObstacles, type RootHost } from '../../../../src/d
 import type { Overview } from '../../../../src/model/overview.ts';
 import { emptyState } from '../../../../src/model/state.ts';
 import * as by from '../../../support/builders/mysql.ts';
-import { hastyClock } from '../../../support/fakes/clock.ts';
+import { FakeClock } from '../../../support/fakes/clock.ts';
 import { FakeFiles } from '../../../support/fakes/files.ts';
 
 const places = {
@@ -15,7 +15,7 @@ const places = {
 const web = { dependsOn: [], units: [], files: [], folders: [], found: [], data: [{ path: '/srv/web' }] };
 
 const found = async (arrange: (files: FakeFiles) => unknown, discards: readonly string[] = []) => {
-  const files = new FakeFiles(hastyClock());
+  const files = new FakeFiles(new FakeClock());
   for (const path of ['/data', '/saved', '/srv/web']) files.put(path, '', { type: 'directory' });
   files.mounts.set('/data', 2);
   arrange(files);

@@ -7,7 +7,7 @@ import { withNotes } from '../../../../src/model/note.ts';
 import { rootNote } from '../../../../src/model/root-replacement.ts';
 import { type AgentState, emptyState } from '../../../../src/model/state.ts';
 import { outlastsRoot } from '../../../../src/services/kept-notes.ts';
-import { hastyClock } from '../../../support/fakes/clock.ts';
+import { FakeClock } from '../../../support/fakes/clock.ts';
 import { FakeFiles } from '../../../support/fakes/files.ts';
 
 const path = '/data/lost+found/.hostkeel-state.json';
@@ -21,7 +21,7 @@ const prepared = rootNote().write({ instance: 'i-1', path, since: 1, until: 2 })
 
 /** One data volume, and root volumes that are booted with it. */
 const instance = () => {
-  const files = new FakeFiles(hastyClock());
+  const files = new FakeFiles(new FakeClock());
   const boot = async (root = { state: emptyState }, id = 'i-1') => {
     const save = async (state: AgentState) => void Object.assign(root, { state });
     const saved = new SavedState({ load: async () => root.state, save }, files, outlastsRoot);
