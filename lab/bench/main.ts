@@ -29,6 +29,7 @@ import { pools } from './parts/pools.ts';
 import { pulsar } from './parts/pulsar.ts';
 import { pulsarGaps } from './parts/pulsar-gaps.ts';
 import { pulsarStart } from './parts/pulsar-start.ts';
+import { rates } from './parts/rates.ts';
 import { relayLog } from './parts/relay-log.ts';
 import { router } from './parts/router.ts';
 import { saturation } from './parts/saturation.ts';
@@ -70,6 +71,7 @@ const parts: readonly Part[] = [
   gaps,
   patroni,
   ...sizes,
+  ...rates,
   ...saturation,
   router,
   pools,
@@ -78,12 +80,13 @@ const parts: readonly Part[] = [
   failover,
 ];
 
-const usage = `usage: npm run bench -- [${parts.map((p) => p.name).join(' | ')} | size | saturation | move]… [--rounds N] [--idle SECONDS] [--rest SECONDS] [--failovers N] [--gb N,N…] [--switchovers N] [--minutes N] [--cluster NAME]…`;
+const usage = `usage: npm run bench -- [${parts.map((p) => p.name).join(' | ')} | size | rates | saturation | move]… [--rounds N] [--idle SECONDS] [--rest SECONDS] [--failovers N] [--gb N,N…] [--switchovers N] [--minutes N] [--cluster NAME]…`;
 
 const chosen = (names: readonly string[]): readonly Part[] => {
   const isNamed = (part: Part, name: string): boolean =>
     part.name === name ||
     (name === 'size' && sizes.includes(part)) ||
+    (['size', 'rates'].includes(name) && rates.includes(part)) ||
     (name === 'move' && moves.includes(part)) ||
     (name === 'saturation' && saturation.includes(part));
   const stranger = names.find((n) => !parts.some((p) => isNamed(p, n)));
@@ -107,9 +110,13 @@ const { values, positionals } = parseArgs({
     switchovers: { type: 'string', default: '20' },
     minutes: { type: 'string', default: 'Infinity' },
     cluster: { type: 'string', multiple: true, default: [] },
-    gb: { type: 'string', default: '0.5,5' },
+    gb: { type: 'string' },
   },
 });
+const gigabytes = values.gb
+  ?.split(',')
+  .map((text) => positive(text, 'gb'))
+  .toSorted((a, b) => a - b);
 const options: Options = {
   rounds: positive(values.rounds, 'rounds'),
   idleSeconds: positive(values.idle, 'idle'),
@@ -118,10 +125,8 @@ const options: Options = {
   switchovers: positive(values.switchovers, 'switchovers'),
   minutes: positive(values.minutes, 'minutes'),
   clusters: values.cluster,
-  gigabytes: values.gb
-    .split(',')
-    .map((text) => positive(text, 'gb'))
-    .toSorted((a, b) => a - b),
+  gigabytes: gigabytes ?? [0.5, 5],
+  ratesGigabytes: gigabytes?.at(-1) ?? 2,
 };
 const asked = chosen(positionals);
 const results = new Map<Part, Result[]>(asked.map((part) => [part, []]));

@@ -8,6 +8,8 @@ export interface Budget {
   readonly measured: number;
   readonly allowed: number;
   readonly unit: string;
+  /** The larger the better, and `allowed` is the least. */
+  readonly isLeast?: true;
 }
 
 export interface Result {
@@ -32,6 +34,8 @@ export interface Options {
   readonly minutes: number;
   /** The sizes of the data, the smallest first. */
   readonly gigabytes: readonly number[];
+  /** The size of the data whose rates are measured. */
+  readonly ratesGigabytes: number;
 }
 
 /** Where it is measured: on this machine, on a converged host of its own, in a converged cluster of three. */

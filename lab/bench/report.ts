@@ -14,6 +14,7 @@ const head = `# Measurements
   [with gigabytes under load](#more-data-mariadb) and [on a saturated primary](#a-saturated-primary-mariadb). The loss of a host costs
   mostly the wait for its lease. A saturated MySQL or MariaDB adds its replica's backlog. The figures for MySQL with gigabytes,
   for saturated primaries and for the idle daemon are those of an agent without the roles' loop and the lease's keeper.
+- **How fast data moves** in copies, backups and restores is measured with \`npm run bench -- rates\`, against a disk's rate and the databases' own tools.
 - **What applications see** is measured with [connection pools](#connection-pools-in-a-switchover), [the router](#through-the-router),
   [the pooler](#through-the-pooler) and [Pulsar's producers](#gaps-of-pulsars-producers).
 - **What safety costs** is measured for [lossless commits](#commits), [TLS](#what-tls-costs) and [backups](#what-a-backup-costs-the-writes).
@@ -45,8 +46,8 @@ export const budgetTable = (budgets: readonly Budget[]): string =>
     budgets.map((b) => [
       b.what,
       number(b, b.measured),
-      number(b, b.allowed),
-      b.measured <= b.allowed ? 'met' : '**not met**',
+      `${b.isLeast ? 'at least ' : ''}${number(b, b.allowed)}`,
+      (b.isLeast ? b.measured >= b.allowed : b.measured <= b.allowed) ? 'met' : '**not met**',
     ]),
   );
 

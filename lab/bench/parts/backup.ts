@@ -120,7 +120,7 @@ export const byPipe = async (server: Alone, directory: string, certificate?: str
   return took;
 };
 
-const selfSigned = async (folder: string): Promise<string> => {
+export const selfSigned = async (folder: string): Promise<string> => {
   const own = join(folder, 'key.pem');
   const certificate = join(folder, 'certificate.pem');
   const how = ['-x509', '-newkey', 'rsa:2048', '-nodes', '-subj', '/CN=bench', '-days', '2'];

@@ -38,7 +38,7 @@ const ofAgents = {
 } satisfies Partial<Contender>;
 
 /** The buffers that PostgreSQL has on this bed. A host sees the memory of the whole machine. */
-const sized = `host: { memory: 1GiB }
+export const sized = `host: { memory: 1GiB }
 services: { mysql: { options: { settings: { innodb_buffer_pool_size: 128M } } } }
 `;
 
