@@ -9,6 +9,8 @@ export type HostUse = 'serving' | 'idle';
 export interface TransferShare {
   /** The threads or processes of each tool. At least 1. */
   readonly workers: number;
+  /** The threads of a tool that mostly waits for a disk or the network: one reads while another sends. At least 2. */
+  readonly streams: number;
   /** For all buffers together. */
   readonly memoryBytes: number;
 }
@@ -27,5 +29,6 @@ const mostWorkers = 16;
 export const transferShare = (machine: Machine, use: HostUse): TransferShare => {
   const memoryBytes = Math.floor(machine.memoryBytes * shares[use].memory);
   const fitting = Math.min(machine.cpus * shares[use].cpus, memoryBytes / workerBytes, mostWorkers);
-  return { workers: Math.max(1, Math.floor(fitting)), memoryBytes };
+  const workers = Math.max(1, Math.floor(fitting));
+  return { workers, streams: Math.max(2, workers), memoryBytes };
 };

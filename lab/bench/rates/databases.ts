@@ -57,7 +57,8 @@ const flushPages = async (host: Host): Promise<void> => {
   const usual = await sql(host, 'SELECT @@innodb_max_dirty_pages_pct_lwm, @@innodb_max_dirty_pages_pct');
   const allow = (low: string, high: string) =>
     sql(host, `SET GLOBAL innodb_max_dirty_pages_pct = ${high}, innodb_max_dirty_pages_pct_lwm = ${low}`);
-  const dirty = async () => (await sql(host, "SHOW STATUS LIKE 'Innodb_buffer_pool_pages_dirty'")).split('\t');
+  const dirty = async () =>
+    (await sql(host, "SHOW STATUS LIKE 'Innodb_buffer_pool_pages_dirty'")).split('\t');
   await allow('0', '0');
   await until(
     `${host.name} has written its pages`,

@@ -38,10 +38,14 @@ export const fill = async (
   space = freeBytes,
 ): Promise<void> => {
   let since = stride - small;
+  // The next stride is written while the disk takes the one before.
+  let syncing = Promise.resolve();
   for await (const chunk of body) {
     signal.throwIfAborted();
     if (since + chunk.length > stride) {
-      await file.datasync();
+      await syncing;
+      syncing = file.datasync();
+      syncing.catch(() => undefined);
       await checkRoom(dirname(path), space);
       since = 0;
     }
@@ -49,6 +53,7 @@ export const fill = async (
     for (let at = 0; at < chunk.length; ) at += (await file.write(chunk, at)).bytesWritten;
     since += chunk.length;
   }
+  await syncing;
   await file.sync();
 };
 

@@ -1,12 +1,16 @@
 /** Lists the objects below a bucket's prefix, and lists and aborts its unfinished multipart uploads. */
 import { describeTarget } from '../../model/backup.ts';
 import { allPages } from '../../providers/aws/pages.ts';
+import { shareHere } from '../runner/share.ts';
 import type { StoredFile } from './port.ts';
 import { connect, type S3Options } from './s3-connection.ts';
 
 export interface Draft extends Omit<StoredFile, 'bytes'> {
   readonly id: string | undefined;
 }
+
+/** One request to S3 carries less than 100 MB/s, so there are more of them than workers. */
+const requestsFor = (workers: number): number => Math.max(3, 2 * workers);
 
 /** A client bound to one prefix in one bucket. */
 export const bucketOf = async (options: S3Options) => {
@@ -15,6 +19,8 @@ export const bucketOf = async (options: S3Options) => {
   const top = prefix === '' ? '' : `${prefix}/`;
   return {
     ...connection,
+    /** The parts of one upload or download that are on their way at once. */
+    requests: requestsFor((await shareHere('serving')).workers),
     where: describeTarget(options.target),
     at: (key: string) => ({ Bucket: name, Key: `${top}${key}` }),
     below: (folder: string) => ({ Bucket: name, Prefix: `${top}${folder}/` }),

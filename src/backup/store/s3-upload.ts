@@ -5,8 +5,6 @@ import { abortOf, type Bucket } from './s3-bucket.ts';
 
 /** The smallest part that S3 allows. A volume fits in 10,000 such parts, so memory use does not grow with the data. */
 const partSize = 5 * 1024 ** 2;
-/** Parts in flight at once. Each takes about twice its size in memory. */
-const queueSize = 3;
 
 /** Timeout for the calls after a failure, ms. A server that has already failed is not worth a longer wait. */
 const afterwardsMs = 30_000;
@@ -74,7 +72,7 @@ export const uploadTo = async (
   body: AsyncIterable<Buffer>,
   signal: AbortSignal,
 ): Promise<void> => {
-  const { sdk, call, at } = bucket;
+  const { sdk, call, at, requests: queueSize } = bucket;
   const id = randomUUID();
   const seen = watched({ bucket, key, id, signal });
   // The uploader's own abort does not wait until the parts are removed. After a failed body or call, it does wait.

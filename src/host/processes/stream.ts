@@ -10,14 +10,15 @@ import { baseEnvironment, KILL_AFTER, killGroup, notStarted } from './child.ts';
 
 /** Characters kept of the end of a process's stderr, which tells how it ended. */
 const MAX_STDERR = 16_384;
-/** Bytes buffered between two processes. */
-const BUFFER = 1024 * 1024;
+const AHEAD = 2 * 1024 * 1024;
 
 export interface StreamedOptions {
   readonly signal: AbortSignal;
   readonly env?: { readonly [key: string]: string };
   /** For errors, if the command begins with a wrapper. */
   readonly name?: string | undefined;
+  /** How much of its output a process may write before it is read. Default 2 MiB. */
+  readonly aheadBytes?: number;
 }
 
 export interface Produced {
@@ -73,7 +74,7 @@ export const exitErrorOf = (
   return promise;
 };
 
-interface Delivery {
+interface Delivery extends Pick<StreamedOptions, 'aheadBytes'> {
   /** Resolves when all processes that feed the output have ended. */
   readonly exitError: Promise<Error | undefined>;
   readonly stopAll: () => void;
@@ -83,10 +84,11 @@ interface Delivery {
 /** A process's output as a stream that ends normally only on success. Destroying it, or an abort, stops the processes. */
 export const deliver = (
   child: ChildProcess,
-  { exitError, stopAll, signal }: Delivery,
+  { exitError, stopAll, signal, aheadBytes = AHEAD }: Delivery,
 ): Pick<Produced, 'output' | 'end'> => {
   const output = new Transform({
-    highWaterMark: BUFFER,
+    // For each of its two sides.
+    highWaterMark: aheadBytes / 2,
     transform: (chunk: Buffer, _encoding, done) => done(null, chunk),
     flush: (done) => void exitError.then((error) => done(error)),
     destroy: (error, done) => {
@@ -116,7 +118,7 @@ export const produce = (argv: readonly string[], options: StreamedOptions): Prod
   const child = started(argv, options, 'ignore');
   const stderrText = stderrTail(child);
   const exitError = exitErrorOf(child, options.name ?? argv[0] ?? '', stderrText);
-  return { ...deliver(child, { exitError, stopAll: () => stop(child), signal }), stderr: stderrText };
+  return { ...deliver(child, { ...options, exitError, stopAll: () => stop(child) }), stderr: stderrText };
 };
 
 /** The error codes of a pipe whose reader has ended. */

@@ -1,6 +1,6 @@
 /** Backups in a bucket whose server throttles, fails and loses its answers. */
 import { buffer } from 'node:stream/consumers';
-import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { login, type Minio, startMinio } from '../../../lab/s3/minio.ts';
 import { type FaultyProxy, faultyProxy, type Operation, type S3Fault } from '../../../lab/s3/troubled.ts';
 import type { Store } from '../../../src/backup/store/port.ts';
@@ -61,6 +61,28 @@ it.each<S3Fault>(['SlowDown', 'InternalError', 'cut', 'late'])(
     expect(troubled.size).toBeGreaterThanOrEqual(trouble === 'late' ? 1 : 8);
   },
 );
+
+describe('a download of several ranges', () => {
+  const long = Buffer.concat([whole, whole, whole]);
+  beforeEach(() => patient.put('a/long', pieces(long), signal), 120_000);
+
+  it('asks for the next ones before one has come, and resumes each that breaks', async () => {
+    let stall: ReturnType<FaultyProxy['stall']> | undefined;
+    way.trouble((_, nth) => {
+      if (nth === 2) stall = way.stall('get');
+      if (nth === 4) stall?.end();
+      return [2, 3, 6].includes(nth) ? 'cut' : undefined;
+    });
+    expect((await buffer(patient.get('a/long', signal))).equals(long)).toBe(true);
+  }, 120_000);
+
+  it('fails if the object is replaced meanwhile', async () => {
+    const reading = patient.get('a/long', signal)[Symbol.asyncIterator]();
+    await reading.next();
+    await patient.put('a/long', pieces(long.subarray(1)), signal);
+    await expect(buffer({ [Symbol.asyncIterator]: () => reading })).rejects.toThrow('PreconditionFailed');
+  }, 120_000);
+});
 
 it('asks again after a conflict, which does not tell whether the key is taken', async () => {
   way.trouble((operation, nth) =>

@@ -24,7 +24,7 @@ it('completes a backup whose target stalls until the server has overwritten its 
   onTestFinished(() => way.stop().then(minio.stop));
   const target = `target: 's3://backups/a', endpoint: '${way.endpoint}'`;
   configureBackups(agent, server, `{ ${target}, scratch: ${agent.link}/scratch }`);
-  await server.query(['CREATE DATABASE shop', create('orders'), create('visits'), insert('orders', 50_000)]);
+  await server.query(['CREATE DATABASE shop', create('orders'), create('visits'), insert('orders', 100_000)]);
 
   const stall = way.stall('part');
   const backup = agent.run(['backup', 'now'], login);

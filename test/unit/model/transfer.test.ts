@@ -16,6 +16,11 @@ describe('the share of a machine for a copy, a backup or a restore', () => {
     expect(transferShare(machine, 'idle').workers).toBe(workers.idle);
   });
 
+  it('reads and sends at once even on the smallest machine', () => {
+    expect(transferShare({ cpus: 1, memoryBytes: GiB }, 'serving').streams).toBe(2);
+    expect(transferShare({ cpus: 16, memoryBytes: 64 * GiB }, 'serving').streams).toBe(8);
+  });
+
   it("leaves a serving host's memory to its server", () => {
     expect(transferShare({ cpus: 4, memoryBytes: 16 * GiB }, 'serving').memoryBytes).toBe(GiB);
     expect(transferShare({ cpus: 4, memoryBytes: 16 * GiB }, 'idle').memoryBytes).toBe(8 * GiB);

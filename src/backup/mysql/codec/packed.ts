@@ -67,12 +67,15 @@ const watched = ({ output, filterStderr, taken }: Piped, onBytes: PackOptions['o
   return { output: all(), dataBytes: () => sizeIn(filterStderr()) ?? Math.max(seen, stored) };
 };
 
+/** mariadb-backup reads 10 MiB, and only then writes them. Its disk would rest until a reader without a buffer has taken them all. */
+export const aheadBytes = 12 * 1024 ** 2;
+
 /** Starts the tool and compresses its output. */
 export const packTool = (argv: readonly string[], { zstd, signal, onBytes }: PackOptions): PackedTool => {
   if (zstd.program === undefined || zstd.reportsSize !== true) {
-    const { output, stderr, end } = produce(argv, { signal });
+    const { output, stderr, end } = produce(argv, { signal, aheadBytes });
     return { ...packStream(output, { zstd, onBytes }), stderr, end };
   }
-  const piped = producePiped(argv, [zstd.program, ...sizeReportArgs], { signal });
+  const piped = producePiped(argv, [zstd.program, ...sizeReportArgs(zstd)], { signal });
   return { ...watched(piped, onBytes), stderr: piped.stderr, end: piped.end };
 };

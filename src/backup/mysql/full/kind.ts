@@ -1,6 +1,7 @@
 /** The interface that backups need from MariaDB and MySQL: stream the data, and build a data directory from that stream. */
 import type { Readable } from 'node:stream';
 import type { Sql } from '../../../host/sql/port.ts';
+import type { HostUse } from '../../../model/transfer.ts';
 import type { LogKind } from '../binlogs/kind.ts';
 import type { Packed } from '../codec/packed.ts';
 import type { Zstd } from '../codec/zstd.ts';
@@ -48,6 +49,8 @@ export interface FillInput {
   readonly manifest: Manifest;
   readonly signal: AbortSignal;
   readonly doing: (words: string) => void;
+  /** Default: a server runs beside it. */
+  readonly use?: HostUse;
 }
 
 /** Restored data that a new cluster, or a new member, starts from. */

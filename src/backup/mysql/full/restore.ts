@@ -2,21 +2,23 @@
 import { access, readdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { Readable } from 'node:stream';
+import { syncDirectory } from '../../../host/files/atomic.ts';
 import { ignoreMissing } from '../../../host/files/errors.ts';
 import { lchown, mkdir, rename, rm, stat } from '../../../host/files/guarded.ts';
 import { showSize } from '../../../lib/quantity.ts';
 import { OperatorError } from '../../../model/errors.ts';
+import { runTool } from '../../runner/tool.ts';
 import type { Keys } from '../codec/key.ts';
 import type { Zstd } from '../codec/zstd.ts';
 import { keyFilesOf } from '../servers/server-settings.ts';
 import type { BackupCatalog } from './catalog.ts';
-import type { ServerKind, ServerKinds } from './kind.ts';
+import type { FillInput, ServerKind, ServerKinds } from './kind.ts';
 import { serverKinds } from './kinds.ts';
 import type { Manifest } from './manifest.ts';
 import { openBackup } from './open.ts';
 import { checkRoom, measureRoom, type Room, whileRoom } from './room.ts';
 
-export interface RestoreOptions extends Keys {
+export interface RestoreOptions extends Keys, Pick<FillInput, 'use'> {
   readonly catalog: BackupCatalog;
   readonly manifest: Manifest;
   readonly zstd: Zstd;
@@ -116,7 +118,7 @@ export const checkRestore = async (directory: string, options: Sized): Promise<v
   await checkRoom({ id: options.manifest.id, dataBytes: sizeOf(options) }, roomFor(directory));
 };
 
-/** The directory appears only when it is complete. An interrupted restore stays next to it until the next run removes it. */
+/** The directory appears only when it is complete and on the disk. An interrupted restore stays next to it until the next run removes it. */
 export const restoreTo = async (directory: string, options: RestoreOptions): Promise<void> => {
   const { manifest, signal, finish } = options;
   await checkPlace(directory);
@@ -129,7 +131,9 @@ export const restoreTo = async (directory: string, options: RestoreOptions): Pro
       await mkdir(draft, { mode: 0o700 });
       await restoreInto(draft, room, options);
       await finish?.run(draft, room);
+      await runTool(['sync', '-f', draft], signal);
       await rename(draft, directory);
+      await syncDirectory(dirname(directory));
     });
   } finally {
     await rm(draft, { recursive: true, force: true });

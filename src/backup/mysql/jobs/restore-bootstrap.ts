@@ -84,6 +84,7 @@ const restoreHere = async (
   const common = {
     ...(await unattendedKeys(target)),
     zstd: await hostZstd(),
+    use: 'idle' as const,
     signal,
     // If the progress cannot be written now, the next check of the disk reports that.
     doing: (words: string) => void progress.say({ doing: words }).catch(() => undefined),

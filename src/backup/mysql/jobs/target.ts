@@ -1,5 +1,5 @@
 /** Opens the backup target that this host's configuration names, with what backup commands need to know about the host. */
-import { access, writeFile } from 'node:fs/promises';
+import { access, readdir, writeFile } from 'node:fs/promises';
 import { setPriority } from 'node:os';
 import { openAgent } from '../../../daemon/wiring/open.ts';
 import { type BackupSettings, defaultVerifyMs, folderOf } from '../../../model/backup.ts';
@@ -108,7 +108,8 @@ export const verifyEvery = ({ verify, schedule }: BackupSettings): number | unde
 
 /** Lowers the priority of this process and its children. If memory runs out, the kernel kills them and not the live server. */
 export const lowerOwnPriority = async (): Promise<void> => {
-  setPriority(niceness);
+  // Linux has a priority for each thread, and Node's compress and decompress.
+  for (const thread of await readdir('/proc/self/task')) setPriority(Number(thread), niceness);
   await writeFile('/proc/self/oom_score_adj', '1000');
 };
 

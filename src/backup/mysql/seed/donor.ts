@@ -11,11 +11,13 @@ import { loginOptions } from '../../../host/sql/login-options.ts';
 import type { Sql } from '../../../host/sql/port.ts';
 import { messageOf } from '../../../lib/message.ts';
 import { UntrustedLink } from '../../../model/errors.ts';
+import { shareHere } from '../../runner/share.ts';
+import { gathered } from '../codec/bytes.ts';
 import { backUpMariadb } from '../servers/mariadb/back-up.ts';
 import { checkDataLinks } from '../servers/mariadb/data-links.ts';
 import type { MariadbPrograms } from '../servers/mariadb/programs.ts';
 import { sizeOfData } from '../servers/mariadb/size.ts';
-import { dataHead, encodeMessage, framesIn } from './frames.ts';
+import { dataHead, encodeMessage, framesIn, pieceBytes } from './frames.ts';
 import { firstEvent } from './wire.ts';
 
 /** Heartbeat interval, ms. The backup tool sends nothing while it waits for a lock. */
@@ -64,7 +66,7 @@ const pacer = (bytesPerSecond: number): ((bytes: number) => Promise<void>) => {
 const send = async (data: Readable, to: Duplex, bytesPerSecond: number): Promise<number> => {
   const pace = pacer(bytesPerSecond);
   let bytes = 0;
-  for await (const chunk of data as AsyncIterable<Buffer>) {
+  for await (const chunk of gathered(data, pieceBytes)) {
     bytes += chunk.length;
     await pace(chunk.length);
     if (to.destroyed) break;
@@ -76,18 +78,20 @@ const send = async (data: Readable, to: Duplex, bytesPerSecond: number): Promise
 };
 
 const copy = async (input: GiveInput, scratch: string): Promise<void> => {
-  const { to, socket, signal, programs } = input;
+  const { to, socket, signal, programs, bytesPerSecond = 0 } = input;
   const backup = backUpMariadb({
     socket,
     login: await loginOptions(input.sql, socket, { signal, deadlineMs: questionMs }),
     scratch: join(scratch, 'tool'),
+    // The redo log shares a limited stream with the readers, and must not fall behind.
+    streams: bytesPerSecond === 0 ? (await shareHere('serving')).streams : 1,
     signal,
     ...(programs === undefined ? {} : { programs }),
   });
   const gone = (): void => void backup.output.destroy(new Error('the other host hung up'));
   to.once('close', gone);
   try {
-    const bytes = await send(backup.output, to, input.bytesPerSecond ?? 0);
+    const bytes = await send(backup.output, to, bytesPerSecond);
     const { state } = await ask(input);
     to.write(encodeMessage({ complete: true, bytes, position: backup.position(), state }));
   } finally {

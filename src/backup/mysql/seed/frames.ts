@@ -8,6 +8,8 @@ const kinds = { data: 0, message: 1 } as const;
 /** One byte for the kind, four for the length. */
 const HEAD = 5;
 const MAX_MESSAGE = 65_536;
+/** Data is passed on in pieces of this size. A sender may choose any. */
+export const pieceBytes = 256 * 1024;
 
 export type Frame =
   | { readonly kind: 'data'; readonly data: Buffer }

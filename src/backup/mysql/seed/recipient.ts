@@ -8,12 +8,14 @@ import type { TLSSocket } from 'node:tls';
 import type { Fields } from '../../../lib/json.ts';
 import { OperatorError } from '../../../model/errors.ts';
 import { makeDirectoryFor } from '../../runner/scratch.ts';
+import { shareHere } from '../../runner/share.ts';
 import { runTool } from '../../runner/tool.ts';
+import { gathered } from '../codec/bytes.ts';
 import { setPosition } from '../servers/mariadb/position.ts';
 import { assertSameSeries, type MariadbPrograms, mariadbPrograms } from '../servers/mariadb/programs.ts';
 import { recoverMariadb } from '../servers/mariadb/recover.ts';
 import { prepareMariadb, removeBackupToolFiles, unpackMariadb } from '../servers/mariadb/restore.ts';
-import { encodeMessage, type Frame, framesIn } from './frames.ts';
+import { encodeMessage, type Frame, framesIn, pieceBytes } from './frames.ts';
 import { type Progress, spaceOf, tooFull } from './progress.ts';
 
 export interface TakeInput {
@@ -70,12 +72,13 @@ async function* dataIn(
 
 /** Returns the copy's GTID position, and the donor's GTID state after all data was read. */
 const receive = async (input: TakeInput, frames: Frames, to: string) => {
-  const { name, signal, programs } = input;
+  const { name } = input;
   let trailer: Fields = {};
   const data = dataIn(frames, input, (message) => {
     trailer = message;
   });
-  const position = await unpackMariadb(Readable.from(data, { objectMode: false }), to, signal, programs);
+  const pieces = Readable.from(gathered(data, pieceBytes), { objectMode: false });
+  const position = await unpackMariadb(pieces, to, { ...input, share: await shareHere('idle') });
   if (trailer['complete'] !== true) throw failed(`${name} did not confirm that the copy is complete`);
   const { state } = trailer;
   if (trailer['position'] === position && typeof state === 'string') return { position, after: state };
@@ -114,7 +117,7 @@ export const takeCopy = async (input: TakeInput): Promise<void> => {
   await makeDirectoryFor(user, data, signal);
   const taken = await received(input, data);
   await progress.say({ phase: 'preparing' });
-  await prepareMariadb(data, undefined, signal, programs);
+  await prepareMariadb(data, undefined, { share: await shareHere('idle'), signal, programs });
   await recoverMariadb(data, signal, programs);
   await setPosition({ ...taken, directory: data, signal, programs });
   await removeBackupToolFiles(data);

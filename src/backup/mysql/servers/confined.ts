@@ -78,17 +78,20 @@ export const runConfined = async (
   );
 };
 
-/** Feeds an archive to the program that unpacks it. Root works in the directory afterwards, so it may hold no link or device. */
+/**
+ * Feeds an archive to the program that unpacks it, and returns the end of its stderr. Root works in the directory afterwards, so it
+ * may hold no link or device.
+ */
 export const unpackConfined = async (
   directory: string,
   argv: readonly string[],
   archive: Readable,
   signal: AbortSignal,
-): Promise<void> => {
-  await consume([...(await confinedTo(directory)), ...argv], archive, { signal, name: argv[0] });
+): Promise<string> => {
+  const said = await consume([...(await confinedTo(directory)), ...argv], archive, { signal, name: argv[0] });
   const odd = ['find', directory, '-mindepth', '1', '!', '-type', 'f', '!', '-type', 'd', '-print', '-quit'];
   const found = await runChild(odd, { signal, deadlineMs: Number.POSITIVE_INFINITY });
-  if (succeeded(found) && found.stdout === '') return;
+  if (succeeded(found) && found.stdout === '') return said;
   throw new OperatorError(
     'failed',
     succeeded(found)

@@ -2,7 +2,7 @@
 import type { Readable } from 'node:stream';
 import { produce } from '../../../../host/processes/stream.ts';
 import { OperatorError } from '../../../../model/errors.ts';
-import { type PackOptions, packTool } from '../../codec/packed.ts';
+import { aheadBytes, type PackOptions, packTool } from '../../codec/packed.ts';
 import type { Source } from '../../full/kind.ts';
 import { type MariadbPrograms, mariadbPrograms } from './programs.ts';
 
@@ -13,6 +13,8 @@ export interface BackUpOptions {
   readonly login?: readonly string[];
   /** An empty or missing directory for the tool's temporary files. */
   readonly scratch: string;
+  /** How many files are read at once. Default 1. */
+  readonly streams?: number;
   readonly signal: AbortSignal;
   readonly programs?: MariadbPrograms;
 }
@@ -37,17 +39,24 @@ const positionIn = (log: string): string => {
   return position;
 };
 
-const argvOf = ({ socket, login, scratch, programs = mariadbPrograms }: BackUpOptions): readonly string[] => [
+const argvOf = ({
+  socket,
+  login,
+  scratch,
+  streams = 1,
+  programs = mariadbPrograms,
+}: BackUpOptions): readonly string[] => [
   programs.backup,
   ...(login ?? ['--no-defaults', `--socket=${socket}`]),
   '--backup',
   '--stream=mbstream',
   `--target-dir=${scratch}`,
+  `--parallel=${streams}`,
 ];
 
 /** Must run as a user who can read the data directory. Blocks only DDL and, briefly at the end, commits. */
 export const backUpMariadb = (options: BackUpOptions): MariadbBackup => {
-  const { output, stderr: said } = produce(argvOf(options), options);
+  const { output, stderr: said } = produce(argvOf(options), { ...options, aheadBytes });
   return { output, position: () => positionIn(said()) };
 };
 

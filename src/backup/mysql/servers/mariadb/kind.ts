@@ -4,6 +4,7 @@ import { loginOptions } from '../../../../host/sql/login-options.ts';
 import { isBefore } from '../../../../lib/version.ts';
 import { OperatorError } from '../../../../model/errors.ts';
 import { meansWritable } from '../../../../model/read-only.ts';
+import { shareHere } from '../../../runner/share.ts';
 import type { LogKind } from '../../binlogs/kind.ts';
 import { listBinlogs } from '../../binlogs/local.ts';
 import type { ServerKind } from '../../full/kind.ts';
@@ -49,8 +50,9 @@ const accept: ServerKind['accept'] = async ({ serverVersion: theirs }, signal) =
     );
 };
 
-const fill: ServerKind['fill'] = async (directory, data, { manifest, signal, doing }) => {
-  const position = await unpackMariadb(data, directory, signal);
+const fill: ServerKind['fill'] = async (directory, data, { manifest, signal, doing, use = 'serving' }) => {
+  const share = await shareHere(use);
+  const position = await unpackMariadb(data, directory, { share, signal });
   if (position !== manifest.position)
     throw new OperatorError(
       'failed',
@@ -61,7 +63,7 @@ const fill: ServerKind['fill'] = async (directory, data, { manifest, signal, doi
   const { server, serverVersion, nameCase = 0 } = manifest;
   // Release 0.2.0 recorded only this setting.
   const earlier = { variables: { lower_case_table_names: String(nameCase) }, plugins: [] };
-  const prepare = () => prepareMariadb(directory, server ?? earlier, signal);
+  const prepare = () => prepareMariadb(directory, server ?? earlier, { share, signal });
   if (!isLaterSeries(await version(signal), serverVersion)) {
     await prepare();
     return recoverMariadb(directory, signal);
@@ -84,7 +86,8 @@ export const mariadbKind: ServerKind = {
   open: async ({ server: { socket, datadir }, ...input }) => {
     await checkDataLinks(datadir);
     const login = await loginOptions(input.sql, socket, { signal: input.signal, deadlineMs: 10_000 });
-    return { ...packMariadb({ socket, login, ...input }), spool: input.copy.top };
+    const { streams } = await shareHere('serving');
+    return { ...packMariadb({ socket, login, streams, ...input }), spool: input.copy.top };
   },
   version,
   accept,

@@ -5,8 +5,10 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
-import { readFile, rm } from '../../../../host/files/guarded.ts';
+import { ignoreMissing } from '../../../../host/files/errors.ts';
+import { readFile, rm, stat } from '../../../../host/files/guarded.ts';
 import { OperatorError } from '../../../../model/errors.ts';
+import type { TransferShare } from '../../../../model/transfer.ts';
 import { runConfined, unpackConfined } from '../confined.ts';
 import { adoptSettings, type ServerSettings, settingsFile } from '../server-settings.ts';
 import { type MariadbPrograms, mariadbPrograms, pluginDirectory } from './programs.ts';
@@ -29,38 +31,60 @@ const readOwn = async (directory: string, name: string): Promise<string> => {
   );
 };
 
+export interface ToolInput {
+  readonly share: TransferShare;
+  readonly signal: AbortSignal;
+  readonly programs?: MariadbPrograms;
+}
+
 /** Unpacks into an empty directory as its owner, and returns the GTID position. The data still has to be prepared. */
 export const unpackMariadb = async (
   input: Readable,
   directory: string,
-  signal: AbortSignal,
-  { stream }: MariadbPrograms = mariadbPrograms,
+  { share, signal, programs = mariadbPrograms }: ToolInput,
 ): Promise<string> => {
   // mbstream stops at the first file that already exists, and reports success.
   if ((await readdir(directory)).length > 0)
     throw new OperatorError('refused', `${directory} is not empty`, 'name an empty directory');
-  await unpackConfined(directory, [stream, '-x', '-C', directory], input, signal);
+  const argv = [programs.stream, '-x', '-C', directory, `--parallel=${share.streams}`];
+  const said = await unpackConfined(directory, argv, input, signal);
+  // A thread that cannot create a file ends without an error, and the others unpack the rest.
+  const [complaint] = /^.*(Can't create|failed).*$/m.exec(said) ?? [];
+  if (complaint !== undefined)
+    throw new OperatorError(
+      'failed',
+      `mbstream: ${complaint}`,
+      'correct that, and start again in an empty directory',
+    );
   // This file is sent last. mbstream also reports success for an empty stream, or one cut off between two files.
   await readOwn(directory, 'info');
   const [, , position = ''] = (await readOwn(directory, 'binlog_info')).replaceAll('\n', '').split('\t');
   return position;
 };
 
+/** The tool's default. */
+const leastMemory = 100 * 1024 ** 2;
+
+/** The tool holds the redo log's records and their pages. With less, it passes over the pages several times. */
+export const prepareMemory = (redoBytes: number, { memoryBytes }: TransferShare): number =>
+  Math.max(leastMemory, Math.min(8 * redoBytes, memoryBytes));
+
 /** Prepares the unpacked files, for an upgrade or `recoverMariadb`. */
 export const prepareMariadb = async (
   directory: string,
   recorded: ServerSettings | undefined,
-  signal: AbortSignal,
-  { backup }: MariadbPrograms = mariadbPrograms,
+  { share, signal, programs = mariadbPrograms }: ToolInput,
 ): Promise<void> => {
   await adoptSettings(directory, recorded);
   // A table with a DATA DIRECTORY is in the archive like any other. Its .isl file names the live server's file instead.
   await runConfined(directory, ['find', '.', '-name', '*.isl', '-type', 'f', '-delete'], signal);
+  const redo = await stat(join(directory, 'ib_logfile0')).catch(ignoreMissing);
   const argv = [
-    backup,
+    programs.backup,
     `--defaults-file=${join(directory, settingsFile)}`,
     '--prepare',
     `--target-dir=${directory}`,
+    `--use-memory=${prepareMemory(redo?.size ?? 0, share)}`,
     // It has no default of its own.
     `--plugin-dir=${pluginDirectory}`,
   ];

@@ -53,6 +53,9 @@ const ms = 60_000;
 /** The top directory in the archive. */
 export const packed = 'data';
 
+/** Reads and writes of 256 KiB. With its own 10 KiB, tar spends its time in system calls. */
+export const tarRecords = '--blocking-factor=512';
+
 const settingsOf = ({ layout }: Donor): string =>
   [
     '# Written by hostkeel: a server opens this data only with these.',
@@ -137,7 +140,15 @@ export const backUpMysql = async (input: ReadInput, programs: MysqlPrograms): Pr
     await rm(scratch, { recursive: true });
     await writeForServer(join(data, settingsFile), settingsOf(donor));
     // Each file is deleted once it is packed: the upload takes longer than the clone, and other processes need the space.
-    const pack = ['tar', '--create', '--sparse', '--remove-files', `--directory=${directory}`, packed];
+    const pack = [
+      'tar',
+      '--create',
+      tarRecords,
+      '--sparse',
+      '--remove-files',
+      `--directory=${directory}`,
+      packed,
+    ];
     const archive = packTool([...(await asOwnerOf(directory)), ...pack], { zstd, signal, onBytes });
     try {
       yield* archive.output;

@@ -9,6 +9,7 @@ import { repeat } from '../../../../lib/poll.ts';
 import { OperatorError } from '../../../../model/errors.ts';
 import { encodeSecret, encodeText, type Text } from '../../../../model/secret.ts';
 import { metadataLike, mysqlUnit } from '../../../runner/instance-metadata.ts';
+import { shareHere } from '../../../runner/share.ts';
 import { runTool } from '../../../runner/tool.ts';
 import { type Progress, spaceOf, tooFull } from '../../seed/progress.ts';
 import { asOwnerOf, type OwnServer, startOwnServer } from '../own-server.ts';
@@ -56,6 +57,8 @@ const startBlank = async (input: CloneInput): Promise<OwnServer> => {
   const owner = await asOwnerOf(scratch);
   await runTool([...owner, ...programs.server([...common, '--initialize-insecure'])], signal);
   const rate = Math.ceil(bytesPerSecond / mib);
+  // Each has a thread on the donor, which is taken to be a machine like this one.
+  const { streams } = await shareHere('serving');
   const own = [
     `--socket=${socket}`,
     `--pid-file=${socket}.pid`,
@@ -68,9 +71,9 @@ const startBlank = async (input: CloneInput): Promise<OwnServer> => {
     '--plugin-load-add=mysql_clone.so',
     `--loose-clone-valid-donor-list=${from.host}:${from.port}`,
     ...tlsArguments(input),
-    // One thread only: the donor has its own work to do.
+    // It would begin with one thread, and add the others only over time.
     '--loose-clone-autotune-concurrency=OFF',
-    '--loose-clone-max-concurrency=1',
+    `--loose-clone-max-concurrency=${bytesPerSecond === 0 ? streams : 1}`,
     `--loose-clone-max-network-bandwidth=${rate}`,
   ];
   const failed = (why: string) =>

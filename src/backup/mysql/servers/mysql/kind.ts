@@ -1,6 +1,7 @@
 /** Backups of MySQL: the server clones itself, and the archive is a plain data directory. */
 import { OperatorError } from '../../../../model/errors.ts';
 import { meansWritable } from '../../../../model/read-only.ts';
+import { writingBehind } from '../../../runner/write-behind.ts';
 import type { LogKind } from '../../binlogs/kind.ts';
 import { listBinlogs } from '../../binlogs/local.ts';
 import type { ServerKind } from '../../full/kind.ts';
@@ -8,7 +9,7 @@ import { unpackConfined } from '../confined.ts';
 import { isLaterSeries, seriesOf } from '../series.ts';
 import { adoptSettings } from '../server-settings.ts';
 import { fromEarlierSeries } from '../upgrade.ts';
-import { backUpMysql } from './back-up.ts';
+import { backUpMysql, tarRecords } from './back-up.ts';
 import { MysqlScan } from './binlog-scan.ts';
 import { parseExecuted } from './executed.ts';
 import { type MysqlPrograms, mysqlPrograms, versionOf } from './programs.ts';
@@ -52,7 +53,8 @@ export const mysqlKind = (programs: MysqlPrograms = mysqlPrograms): ServerKind =
   fill: async (directory, data, { manifest, signal, doing }) => {
     // tar must read past the archive's end: the last volume is checked against the manifest only when fully read.
     const unpack = ['tar', '--extract', '--ignore-zeros', '--strip-components=1', '--no-same-owner'];
-    await unpackConfined(directory, unpack, data, signal);
+    const argv = [...unpack, tarRecords, '--read-full-records'];
+    await writingBehind(directory, signal, (either) => unpackConfined(directory, argv, data, either));
     await adoptSettings(directory, manifest.server);
     const { serverVersion } = manifest;
     if (!isLaterSeries(await versionOf(programs, signal), serverVersion)) return;

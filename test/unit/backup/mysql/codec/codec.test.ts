@@ -1,6 +1,8 @@
 /** What is packed comes back as it was, or not at all. */
 import { randomBytes } from 'node:crypto';
+import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
+import { createZstdDecompress } from 'node:zlib';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ensurePackages } from '../../../../../lab/apt.ts';
@@ -154,6 +156,24 @@ describe.each([
     for (const by of [await hostZstd(), { program: undefined }])
       expect((await buffer(decompressed(cut(packed), by))).equals(data)).toBe(true);
   });
+
+  it.each([0, 2 * 1024 ** 2, 25 * 1024 ** 2])(
+    'keeps the order of %i bytes in several threads',
+    async (size) => {
+      const rows = Buffer.from(randomBytes(size / 2).toString('hex'));
+      const inPieces = (of: Buffer) =>
+        Readable.from(
+          Array.from({ length: Math.ceil(of.length / 65_536) }, (_, n) =>
+            of.subarray(n * 65_536, (n + 1) * 65_536),
+          ),
+        );
+      const packed = await buffer(compressed(inPieces(rows), { ...(await found), workers: 4 }));
+      for (const by of [await hostZstd(), { program: undefined }])
+        expect((await buffer(decompressed(inPieces(packed), by))).equals(rows)).toBe(true);
+      // As release 0.4.0 reads it.
+      expect((await buffer(inPieces(packed).pipe(createZstdDecompress()))).equals(rows)).toBe(true);
+    },
+  );
 
   it('refuses what is damaged or cut off', async () => {
     const packed = await buffer(compressed(cut(data), await found));

@@ -1,13 +1,16 @@
 /** Tools whose exit codes lie: what they left decides. */
+import { execFileSync } from 'node:child_process';
 import { chmodSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { afterAll, describe, expect, it } from 'vitest';
+import { ensurePackages } from '../../../../../../lab/apt.ts';
 import { backUpMariadb } from '../../../../../../src/backup/mysql/servers/mariadb/back-up.ts';
 import { setPosition, stateAt } from '../../../../../../src/backup/mysql/servers/mariadb/position.ts';
 import {
+  prepareMemory,
   removeBackupToolFiles,
   unpackMariadb,
 } from '../../../../../../src/backup/mysql/servers/mariadb/restore.ts';
@@ -33,8 +36,14 @@ const scripted = (script: string) => {
   return { backup: program, stream: program, server: program };
 };
 
+const share = { workers: 4, streams: 4, memoryBytes: 2 ** 30 };
+
 const unpack = (script: string, directory: string) =>
-  unpackMariadb(Readable.from(['data']), directory, signal, scripted(`cat >/dev/null; cd "$3"; ${script}`));
+  unpackMariadb(Readable.from(['data']), directory, {
+    share,
+    signal,
+    programs: scripted(`cat >/dev/null; cd "$3"; ${script}`),
+  });
 
 describe('a backup', () => {
   const backUp = (script: string) =>
@@ -71,6 +80,29 @@ describe('what is unpacked', () => {
       await expect(unpack(script, fresh())).rejects.toThrow('is incomplete: it has no xtrabackup_info');
     },
   );
+
+  it('is refused when one thread of mbstream could not create its file, and the others went on', async () => {
+    await ensurePackages(['mariadb-backup']);
+    const cwd = fresh();
+    const files = ['ibdata1', 'xtrabackup_binlog_info', 'xtrabackup_info'];
+    for (const name of files) writeFileSync(join(cwd, name), 'rows');
+    const stream = (...names: string[]) =>
+      Readable.from([execFileSync('mbstream', ['-c', ...names], { cwd })]);
+    await unpackMariadb(stream(...files), fresh(), { share, signal });
+    // It makes only one level of directories.
+    mkdirSync(join(cwd, 'a/b'), { recursive: true });
+    writeFileSync(join(cwd, 'a/b/orders.ibd'), 'rows');
+    const unpacking = unpackMariadb(stream('a/b/orders.ibd', ...files), fresh(), { share, signal });
+    await expect(unpacking).rejects.toThrow(/^mbstream: .*(Can't create|failed)/);
+  }, 300_000);
+
+  it.each([
+    [0, 100],
+    [50, 400],
+    [5_000, 1_024],
+  ])('with %i MiB of redo log is prepared in %i MiB', (redo, memory) => {
+    expect(prepareMemory(redo * 2 ** 20, share)).toBe(memory * 2 ** 20);
+  });
 
   it('needs an empty directory', async () => {
     const directory = fresh();
