@@ -68,11 +68,11 @@ const toBucket = async (
     const contenders: readonly Contender[] = [
       pipe('zstd'),
       { name: '`agent backup now`', argv: commandOf(launcher, agent), env: login },
-      pipe('zstd -2'),
+      pipe('zstd -1'),
     ];
     const rows = await step('backups to a bucket', async () => compare(contenders, roundsFor(options), 1));
     const own = rows[1];
-    const text = `### To a bucket of MinIO on the same machine, ${showSize(bytes)} of data\n\nThe agent compresses at level 2, zstd by default at 3: the last row is the pipe at the agent's level. Without TLS, as here, the CLI signs each part by its SHA-256; the agent signs each part's CRC32, and computes one SHA-256 for its manifest.\n\n${comparisonTable(rows)}`;
+    const text = `### To a bucket of MinIO on the same machine, ${showSize(bytes)} of data\n\nThe agent compresses at level 1, zstd by default at 3: the last row is the pipe at the agent's level. Without TLS, as here, the CLI signs each part by its SHA-256; the agent signs each part's CRC32, and computes one SHA-256 for its manifest.\n\n${comparisonTable(rows)}`;
     const budgets =
       own === undefined
         ? []

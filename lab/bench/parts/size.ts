@@ -7,7 +7,7 @@ import { gp3, resultOf } from '../size/results.ts';
 import { measureSizes } from '../size/run.ts';
 import { rate, threads } from '../size/sysbench.ts';
 
-const method = `\`npm run bench -- size --gb 0.5,5 --failovers N\` measures this section and the next four. \`size-mariadb\`, \`size-orchestrator\`, \`size-mysql\`,
+const method = `\`npm run bench -- size --gb 0.5,5 --failovers N\` measures this section and the next four, and then the rates of copies, backups and restores. \`size-mariadb\`, \`size-orchestrator\`, \`size-mysql\`,
 \`size-postgresql\` and \`size-patroni\` measure one each. 5 GB need 30 GB of the machine's disk. Times are medians. A partition, a copy
 and the events at smaller sizes run once.
 
