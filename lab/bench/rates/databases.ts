@@ -44,7 +44,7 @@ export const batchRows = side ** 2;
 
 const innodb = {
   copyUnit: 'hostkeel-take-mysql.service',
-  copyDirectory: '/var/lib/mysql/.hostkeel-init',
+  copyDirectory: '/var/lib/mysql/.hostkeel-init/data',
   // MySQL limits the depth of a recursion.
   numbers: `(WITH RECURSIVE r (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM r WHERE i < ${side})
     SELECT (a.i - 1) * ${side} + b.i AS n FROM r AS a CROSS JOIN r AS b) AS numbers`,

@@ -57,8 +57,8 @@ export const hostZstd = async (program = '/usr/bin/zstd'): Promise<Zstd> => {
 
 /** The zstd program writes a checksum by default. */
 const params = { [zlib.ZSTD_c_compressionLevel]: level, [zlib.ZSTD_c_checksumFlag]: 1 };
-/** Of the output. Node's 16 KiB would cost more in calls of its threads than in compression. */
-const chunkSize = 256 * 1024;
+/** Of one call of Node's zstd. Its own 16 KiB would cost more in switches between threads than in compression. */
+const chunkSize = 1024 ** 2;
 const frameBytes = 2 * 1024 ** 2;
 /** Node has four threads, and files need one. */
 const mostThreads = 3;
@@ -84,7 +84,7 @@ async function* inFrames(input: AsyncIterable<Buffer>, workers: number): AsyncGe
 async function* unpacked(input: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   const own = createZstdDecompress({ chunkSize });
   // An error in the pipeline destroys `own`, and so reaches the reader.
-  void pipeline(Readable.from(input, { objectMode: false }), own).catch(() => undefined);
+  void pipeline(Readable.from(gathered(input, chunkSize), { objectMode: false }), own).catch(() => undefined);
   try {
     yield* own as AsyncIterable<Buffer>;
   } catch (error) {

@@ -2,6 +2,7 @@
 import { parseJson } from '../../../lib/json.ts';
 import { OperatorError } from '../../../model/errors.ts';
 import type { Secret } from '../../../model/secret.ts';
+import { gathered } from '../codec/bytes.ts';
 import { type NewKey, newKey } from '../codec/key.ts';
 import { encrypted } from '../codec/records.ts';
 import { signatureIn } from '../codec/signature.ts';
@@ -27,6 +28,9 @@ export interface TakeOptions {
   readonly volumeBytes?: number;
 }
 
+/** Of what the store gets at once. */
+const pieceBytes = 512 * 1024;
+
 /** Timeout for the cleanup after a failure, ms. */
 const cleaningMs = 60_000;
 
@@ -34,7 +38,8 @@ const store = async (options: TakeOptions, sealing: NewKey | undefined): Promise
   const { catalog, source, about, now, signal } = options;
   const began = now().toISOString();
   const sealed = sealing === undefined ? source.output : encrypted(source.output, sealing.key);
-  const data = source.spool === undefined ? sealed : spooled(sealed, source.spool);
+  const pieces = gathered(sealed, pieceBytes);
+  const data = source.spool === undefined ? pieces : spooled(pieces, source.spool);
   const place = { store: catalog.store, folder: `${catalog.folder}/${about.id}`, signal };
   const volumes = await storeVolumes(data, place, options.volumeBytes);
   return {
