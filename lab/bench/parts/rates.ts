@@ -13,7 +13,7 @@ const method = `\`npm run bench -- rates --gb N\` measures this section and the 
 - **A rate** leaves out the fixed cost of a start. Each job runs once without rows and once with them, and the rate is the added bytes over the added time.
 - **Each host has two disks** of ${gp3.bytesPerSecond / 1e6} MB/s and ${gp3.iops} operations a second: one for its data, and one for restores and a backup's scratch files.
   The bed limits reads and writes apart, and EBS their sum. So a job counts as taking at least as long as that sum would.
-- **A copy** is that of \`agent rebuild --discard\`, from when the recipient has a directory for the data until that is on the disk and ready for a server.
+- **A copy** is that of \`agent rebuild --discard\` from another member, from when the data begins to arrive until it is on the disk and ready for a server.
 - **A backup** is \`agent backup now\` on a replica, encrypted, to a directory without a limit. **A restore** is \`agent restore --into\` and a \`sync\`.
 - **By hand**, the database's own tool copies between the same two hosts, with TLS, and ends with a \`sync\`. Each 15 \`--rounds\` repeat the copies without a limit once.
 - **The second table** is from the runs with the limit, and includes what an idle host uses meanwhile.

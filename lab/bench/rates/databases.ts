@@ -21,9 +21,11 @@ export interface HandCopy {
 export interface Database {
   readonly name: 'mariadb' | 'mysql' | 'postgresql';
   readonly title: string;
-  /** The unit that receives a copy, and the directory that exists once it begins. */
+  /** The unit that receives a copy, and a path that exists only while the data arrives. */
   readonly copyUnit: string;
-  readonly copyDirectory: string;
+  readonly copyMark: string;
+  /** Hidden from the recipient of a copy, which would otherwise fetch only a difference from there. */
+  readonly repository?: string;
   /** Statements before the tables are created. */
   readonly setup: readonly string[];
   /** SQL for the numbers from 1 to `batchRows`, in the column `n`. */
@@ -44,7 +46,7 @@ export const batchRows = side ** 2;
 
 const innodb = {
   copyUnit: 'hostkeel-take-mysql.service',
-  copyDirectory: '/var/lib/mysql/.hostkeel-init/data',
+  copyMark: '/var/lib/mysql/.hostkeel-init/data',
   // MySQL limits the depth of a recursion.
   numbers: `(WITH RECURSIVE r (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM r WHERE i < ${side})
     SELECT (a.i - 1) * ${side} + b.i AS n FROM r AS a CROSS JOIN r AS b) AS numbers`,
@@ -141,7 +143,8 @@ export const databases: readonly Database[] = [
     name: 'postgresql',
     title: 'PostgreSQL',
     copyUnit: 'hostkeel-db.fill.service',
-    copyDirectory: '/var/lib/hostkeel-db/.hostkeel-copy',
+    copyMark: '/var/lib/hostkeel-db/.hostkeel-copy/backup_label',
+    repository: '/srv/backups',
     setup: ['CREATE EXTENSION IF NOT EXISTS pgcrypto'],
     numbers: `generate_series(1, ${batchRows}) AS n`,
     digits: (count) => `encode(gen_random_bytes(${count / 2}), 'hex')`,

@@ -37,7 +37,7 @@ const rowBytes = 2_048;
 const aheadBatches = 32;
 const patienceMs = 3_600_000;
 const patiently = { timeoutMs: patienceMs };
-const lookMs = 20;
+const lookMs = 10;
 
 interface Stage {
   readonly cluster: Cluster;
@@ -118,16 +118,19 @@ const soonAfter = async (what: string, isSo: () => boolean, failed: Promise<unkn
   }
 };
 
-/** From the moment when the recipient has a directory for the data until its unit has ended. */
+/** From the moment when the data begins to arrive until the recipient's unit has ended. */
 const copy = async (stage: Stage): Promise<Run> => {
   const { cluster, database, recipient, paths } = stage;
   await chill(stage);
   const runs = (): boolean => processesOfUnit(cluster.bed.name, recipient.name, database.copyUnit).length > 0;
-  const hasBegun = (): boolean => runs() && existsSync(join(recipient.root, database.copyDirectory));
+  const hasBegun = (): boolean => runs() && existsSync(join(recipient.root, database.copyMark));
+  const { repository } = database;
+  if (repository !== undefined) await recipient.run(['mount', '-t', 'tmpfs', 'none', repository]);
   const command = recipient.run(agents.copyCommand(recipient), patiently);
   const ended = command.then((said) => Promise.reject(new Error(`no copy was seen: ${said}`)));
   await soonAfter('the copy begins', hasBegun, ended);
   const run = await metered(cluster.bed, paths, () => soonAfter('the copy ends', () => !runs(), command));
+  if (repository !== undefined) await recipient.run(['umount', '--lazy', repository]);
   await command;
   await untilStreamed(cluster.hosts, `copied ${Date.now()}`, patienceMs);
   await agents.untilReady(cluster);
