@@ -14,6 +14,7 @@ import { evaluateAlone } from './alone.ts';
 import { type Cause, type Finding, withCauses } from './causes.ts';
 import { evaluateConfiguration } from './configuration.ts';
 import { forecastsOn } from './forecasts.ts';
+import { imageOf, oldImageRemarks } from './images.ts';
 import {
   type ClusterEvaluation,
   type Host,
@@ -35,15 +36,22 @@ import { zonesOf, zoneWarnings } from './zones.ts';
 
 /** Warns of a host whose loss is announced, or that the group retains after removing it. */
 const hostWarnings = ({ member, name, status }: Host): readonly Warning[] => {
-  const warning = (kind: Warning['kind'], what: string, section: string): Warning => ({
+  const warning = (kind: Warning['kind'], what: string, section: string, page = 'failover'): Warning => ({
     kind,
     instance: member.id,
     because: `${name} ${what}`,
-    remedy: `see ${section} in ${docPage('failover')}`,
+    remedy: `see ${section} in ${docPage(page)}`,
   });
+  const { notice } = status ?? {};
   const kept = 'has left the group, which keeps it until a person terminates it';
   return [
-    ...(status?.notice ? [warning('notice', noticeText(status.notice), 'Announced losses')] : []),
+    ...(notice === undefined
+      ? []
+      : [
+          notice.kind === 'root'
+            ? warning('notice', noticeText(notice), 'If the roll stops', 'patching')
+            : warning('notice', noticeText(notice), 'Announced losses'),
+        ]),
     ...(member.retained && member.lifecycle === 'leaving'
       ? [warning('retained', kept, 'Stopping an instance')]
       : []),
@@ -186,6 +194,7 @@ const rowOf = (
     health,
     ...(note === undefined ? {} : { note: withNames(note, names) }),
     ...(host.status?.notice && { notice: host.status.notice }),
+    ...imageOf(host),
     ...evaluation.rows.get(id),
   };
 };
@@ -203,7 +212,8 @@ const aloneOverview = (
   services: readonly ServiceEvaluation[],
 ): Overview => {
   const { facts, own } = input;
-  const { problems: left, ...remarks } = leftBehind(input.records, input.profiles);
+  const { problems: left, remarks: kept = [] } = leftBehind(input.records, input.profiles);
+  const remarks = [...kept, ...oldImageRemarks(input, [host])];
   const unread = Object.entries({ 'the group': facts.members, 'the secret': facts.secrets }).flatMap(
     ([what, reading]): readonly Problem[] =>
       reading.kind === 'unknown'
@@ -227,6 +237,7 @@ const aloneOverview = (
     parts: partsOf(host),
     state: stateOf(host, health),
     health,
+    ...imageOf(host),
   };
   return {
     cluster: own.cluster,
@@ -237,7 +248,7 @@ const aloneOverview = (
     members: [{ ...self, ...(address === undefined ? {} : { address }) }],
     services: services.map(({ row }) => row),
     problems: worstFirst(problems),
-    ...remarks,
+    ...(remarks.length === 0 ? {} : { remarks }),
   };
 };
 
@@ -282,6 +293,7 @@ export const overviewOf = (input: OverviewInput): Overview => {
     ...maintenance.map((restart) => withNames(maintenanceRemark(input, restart), names)),
     ...(evaluation.remarks ?? []).map((remark) => withNames(remark, names)),
     ...kept,
+    ...oldImageRemarks(input, hosts),
   ];
   const warnings = [
     ...zoneWarnings(evaluation.zoneRisks),
