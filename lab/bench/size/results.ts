@@ -78,15 +78,6 @@ export const describeRecovery = ({ event, gap, survived, whole, copies, faults }
 const medianOf = ({ recoveries }: AtSize, event: Event, time: Time): number =>
   median(recoveries.flatMap((one) => (one.event === event ? (one[time] ?? []) : [])));
 
-const copyRate = ({ bytes = Number.NaN, copySeconds = Number.NaN }: AtSize): number => bytes / copySeconds;
-
-/** Of the bytes that it has more than the smallest size, which leaves out a copy's fixed costs. */
-const furtherRate = (size: AtSize, smallest: AtSize | undefined): number => {
-  const more = (of: 'bytes' | 'copySeconds'): number =>
-    (size[of] ?? Number.NaN) - (smallest?.[of] ?? Number.NaN);
-  return more('copySeconds') > 0 ? more('bytes') / more('copySeconds') : Number.NaN;
-};
-
 export const titleOf = ({ gigabytes, release }: AtSize): string =>
   `${gigabytes} GB${release === undefined ? '' : ` with ${release}`}`;
 
@@ -106,13 +97,6 @@ const tableFor = (sizes: readonly AtSize[]): string => {
     ),
     ['events after which a host took a copy', ...sizes.map(copies)],
     row("a replica's copy, s", 1, ({ copySeconds }) => copySeconds),
-    row('that is, MB/s', 0, (size) => copyRate(size) / 1e6),
-    row("of the disk's rate, %", 0, (size) => (100 * copyRate(size)) / gp3.bytesPerSecond),
-    row(
-      "the same without the smallest size's bytes and time, %",
-      0,
-      (size) => (100 * furtherRate(size, sizes[0])) / gp3.bytesPerSecond,
-    ),
     row('most memory on a host, MiB', 0, ({ memoryMiB }) => Math.max(...memoryMiB)),
     row('transactions a second', 0, ({ recoveries }) => median(recoveries.map(({ rate }) => rate))),
     row("the machine's highest load", 1, ({ loads }) => Math.max(...loads)),

@@ -55,16 +55,6 @@ describe('the text', () => {
     expect(text).not.toMatch(/No acknowledged row was lost|NaN|Infinity/);
     expect(budgets).toEqual([]);
   });
-
-  it("sets a copy's rate against the disk's", () => {
-    const sizes = [
-      { ...at(1), bytes: 1e9, copySeconds: 40 },
-      { ...at(5), bytes: 5e9, copySeconds: 80 },
-    ];
-    const { text } = resultOf({ sizes }, 1);
-    expect(text).toContain("| of the disk's rate, % | 20 | 50 |");
-    expect(text).toContain('bytes and time, % | – | 80 |');
-  });
 });
 
 describe('the moves of the writes', () => {
