@@ -5,14 +5,26 @@ import { numberIn, statementIn, textIn } from '../rows.ts';
 import { ask, type Server } from '../server.ts';
 import type { Counter, Statistics, Texts, Uncollected } from '../statements.ts';
 
+const superusers = 'SELECT oid FROM pg_roles WHERE rolsuper';
+
 /** The library's settings exist only if it is preloaded. */
 const setUp = `SELECT nspname AS schema, string_to_array(extversion, '.')::int[] < '{1,9}' AS is_old,
     (SELECT reset_val FROM pg_settings WHERE name = 'pg_stat_statements.max') AS most,
     (SELECT sourcefile FROM pg_settings WHERE name = 'shared_preload_libraries') AS file,
-    current_setting('compute_query_id') AS ids
-  FROM (SELECT) AS one LEFT JOIN pg_extension ON extname = 'pg_stat_statements' LEFT JOIN pg_namespace n ON n.oid = extnamespace`;
+    current_setting('compute_query_id') AS ids,
+    datdba IN (${superusers}) AS has_database,
+    nspowner IN (${superusers} UNION SELECT oid FROM pg_roles WHERE rolname = 'pg_database_owner') AS has_schema,
+    extowner IN (${superusers}) AND 2 = (SELECT count(*) FROM pg_proc WHERE pronamespace = n.oid AND proowner IN (${superusers})
+      AND (proname, oidvectortypes(proargtypes)) IN (('pg_stat_statements', 'boolean'), ('pg_stat_statements_info', ''))) AS has_functions
+  FROM pg_database LEFT JOIN pg_extension ON extname = 'pg_stat_statements' LEFT JOIN pg_namespace n ON n.oid = extnamespace
+  WHERE datname = current_database()`;
 
-/** The extension's schema. */
+const ownedByOther = (what: string, statement: string): Uncollected => ({
+  because: `${what} belongs to a role that is no superuser, whose code the agent would run in place of pg_stat_statements`,
+  statement,
+});
+
+/** The extension's schema. The superuser calls its functions by name, so only superusers may be able to give those names a new meaning. */
 const schemaOf = async (server: Server): Promise<string | Uncollected> => {
   const [[row = {}] = []] = await ask(server, [setUp]);
   if (row['most'] === null)
@@ -20,17 +32,27 @@ const schemaOf = async (server: Server): Promise<string | Uncollected> => {
       ? { because: 'ALTER SYSTEM has set shared_preload_libraries without pg_stat_statements' }
       : { because: 'shared_preload_libraries lacks pg_stat_statements' };
   if (row['ids'] === 'off') return { because: 'compute_query_id is off' };
+  if (row['has_database'] !== 't')
+    return ownedByOther('the database postgres', 'ALTER DATABASE postgres OWNER TO CURRENT_USER');
   if (row['schema'] === null)
     return {
       because: 'the database postgres lacks the extension pg_stat_statements',
       statement: 'CREATE EXTENSION pg_stat_statements',
     };
-  return row['is_old'] === 't'
-    ? {
-        because: 'the extension pg_stat_statements is old',
-        statement: 'ALTER EXTENSION pg_stat_statements UPDATE',
-      }
-    : identifier(textIn(row, 'schema'));
+  const schema = identifier(textIn(row, 'schema'));
+  if (row['has_schema'] !== 't')
+    return ownedByOther(`the schema ${schema}`, `ALTER SCHEMA ${schema} OWNER TO CURRENT_USER`);
+  if (row['is_old'] === 't')
+    return {
+      because: 'the extension pg_stat_statements is old',
+      statement: 'ALTER EXTENSION pg_stat_statements UPDATE',
+    };
+  return row['has_functions'] === 't'
+    ? schema
+    : ownedByOther(
+        'a part of the extension',
+        'DROP EXTENSION pg_stat_statements; CREATE EXTENSION pg_stat_statements',
+      );
 };
 
 /** What runs inside a function is part of the statement that has called it. The agent's accounts and its exporter are left out. */
@@ -44,7 +66,7 @@ export const postgresqlStatistics = async (server: Server): Promise<Statistics |
   const schema = await schemaOf(server);
   if (typeof schema !== 'string') return schema;
   const [[period] = [], rows = []] = await ask(server, [
-    `SELECT extract(epoch FROM now() - stats_reset) * 1000 AS ms FROM ${schema}.pg_stat_statements_info`,
+    `SELECT extract(epoch FROM now() - stats_reset) * 1000 AS ms FROM ${schema}.pg_stat_statements_info()`,
     counters(schema),
   ]);
   return {

@@ -15,8 +15,12 @@ import { socketOf } from './places.ts';
 /** Release 0.11 has the first name. */
 const bgwriter = ['bgwriter', 'stat_bgwriter'];
 
-/** Not settings of the role, where the forecasts would take read-only for a mistake. Compiling would cost more than the queries. */
-const session = 'statement_timeout=5000 lock_timeout=1000 default_transaction_read_only=on jit=off';
+/**
+ * Not settings of the role, where the forecasts would take read-only for a mistake. Compiling would cost more than the queries. A function
+ * in another schema could be an application's.
+ */
+const session =
+  'statement_timeout=5000 lock_timeout=1000 default_transaction_read_only=on jit=off search_path=pg_catalog';
 
 const kind: ExporterKind = {
   name: 'postgres_exporter',

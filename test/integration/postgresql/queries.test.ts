@@ -111,3 +111,20 @@ it('counts what has run since a reset in the middle', async () => {
   );
   expect(found).toContainEqual(expect.objectContaining({ calls: 1, statement: 'SELECT $1' }));
 });
+
+it.for([
+  ['the database', 'ALTER DATABASE postgres OWNER TO shop'],
+  ['the schema', 'ALTER SCHEMA "my ""tools" OWNER TO shop'],
+  ['a part of the extension', 'ALTER FUNCTION "my ""tools".pg_stat_statements_info OWNER TO shop'],
+])(
+  'calls nothing while an application owns %s, and its statement mends that',
+  async ([what, giving = '']) => {
+    const counted = await read();
+    await postgresql.sql(`DROP ROLE IF EXISTS shop; CREATE USER shop; ${giving}`);
+    const { because, statement = '' } = (await readStatistics(server)) as Uncollected;
+    expect(because).toMatch(new RegExp(`^${what}.* belongs to a role that is no superuser`));
+    expect(await readTexts(server, counted.counters)).toEqual(new Map());
+    await postgresql.sql(statement);
+    await read();
+  },
+);
