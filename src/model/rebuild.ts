@@ -45,6 +45,8 @@ export interface RebuildPlan {
   readonly writer: Voter;
   /** The source of the copy. Absent if the primary's binary logs hold everything. */
   readonly from?: Voter;
+  /** Data that is not kept is mended from the backups' repository, and `from` gives a copy only if that fails. */
+  readonly mends?: true;
   /** Set where neither logs nor a backup will do. */
   readonly copy?: RequiredCopy;
   /** A comparison has found that its data differs from the primary's. */

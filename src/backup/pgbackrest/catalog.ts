@@ -5,6 +5,7 @@ import { mkdir } from '../../host/files/guarded.ts';
 import { forChild, inDirectory } from '../../host/files/links.ts';
 import { showMoment } from '../../lib/moment.ts';
 import { OperatorError } from '../../model/errors.ts';
+import { batchName, settledEnd } from '../../model/wal-transfer.ts';
 import type { BackupLine } from '../report/backup.ts';
 import { isAccessible, runTool } from '../runner/tool.ts';
 import { checkMounted } from '../store/mounts.ts';
@@ -40,7 +41,7 @@ export interface Stored {
   /** PostgreSQL's major version. */
   readonly version: string;
   readonly timeline: number;
-  /** The newest WAL segment that is archived of the same database. */
+  /** The newest WAL segment that is archived of the same database. Those of a batch count once it is whole. */
   readonly lastSegment: string | undefined;
   readonly line: BackupLine;
 }
@@ -109,6 +110,19 @@ const needDirectory = async (path: string): Promise<void> => {
   );
 };
 
+/** The batch is read after the catalog: once it is another, all that the catalog has seen is whole. */
+const settled = async (work: Work, catalog: RepositoryCatalog): Promise<RepositoryCatalog> => {
+  if (catalog.backups.length === 0) return catalog;
+  const folder = `archive/${work.repository.stanza}/${catalog.archiveId}`;
+  if ((await pgbackrest(work, 'repo-ls', `--filter=^${batchName}$`, folder)).trim() === '') return catalog;
+  const batch = await pgbackrest(work, 'repo-get', `${folder}/${batchName}`);
+  const backups = catalog.backups.map((one) => ({
+    ...one,
+    lastSegment: one.lastSegment && settledEnd(one.lastSegment, batch),
+  }));
+  return { ...catalog, backups };
+};
+
 export const readRepositoryCatalog = async (work: Work): Promise<RepositoryCatalog> => {
   const { target, configPath } = work.repository;
   if (!(await isAccessible(configPath)))
@@ -118,7 +132,7 @@ export const readRepositoryCatalog = async (work: Work): Promise<RepositoryCatal
       'run this as root; agent status says what the service waits for',
     );
   if (target.kind === 'directory') await needDirectory(target.path);
-  return parseRepositoryInfo(work, await pgbackrest(work, 'info', '--output=json'));
+  return settled(work, parseRepositoryInfo(work, await pgbackrest(work, 'info', '--output=json')));
 };
 
 /** Makes the repository's folder in a directory. The account may have had another number on the host that wrote it. */

@@ -1,17 +1,31 @@
 /** Restores a backup into a directory and replays the WAL there. What comes out is a server that was shut down cleanly. */
 
-import { dirname } from 'node:path';
+import { dirname, join } from 'node:path';
 import { rm } from '../../host/files/guarded.ts';
+import { linuxMachine } from '../../host/machine/linux.ts';
 import { messageOf } from '../../lib/message.ts';
 import { showProgress, showSize } from '../../lib/quantity.ts';
 import { OperatorError } from '../../model/errors.ts';
+import { transferShare } from '../../model/transfer.ts';
+import { endFetchingScript, fetchingAhead } from '../../model/wal-transfer.ts';
+import { writeBehindScript } from '../../model/write-behind.ts';
 import { makeDirectoryFor } from '../runner/scratch.ts';
+import { isAccessible } from '../runner/tool.ts';
 import { freeBytes } from '../store/room.ts';
 import { timelineOf } from './catalog.ts';
 import { type Settings, withScratchServer } from './scratch-server.ts';
 import { coverLive } from './tablespaces.ts';
 import { type End, noteBeginning, type Route } from './timelines.ts';
-import { ask, client, pgbackrest, pgbackrestOf, programOf, type Socket, type Work } from './tool.ts';
+import {
+  ask,
+  client,
+  pgbackrest,
+  pgbackrestOf,
+  programOf,
+  runAsServer,
+  type Socket,
+  type Work,
+} from './tool.ts';
 
 export interface Restore extends Work, Route {
   readonly to: End;
@@ -49,9 +63,24 @@ const targetOf = ({ to, backup, timeline }: Restore): Settings => {
 /** Without a command nothing is archived, but the new timeline's files stay marked for the host's own server. */
 const keepingWal: Settings = { archive_mode: 'on', archive_command: '' };
 
-const settingsOf = (restore: Restore): Settings => {
+/** Beside the host's running server, a restore leaves that server its share. */
+const workersFor = async ({ repository }: Restore): Promise<number> => {
+  const isServing = await isAccessible(join(repository.server.datadir, 'postmaster.pid'));
+  return transferShare(await linuxMachine('/').facts(undefined), isServing ? 'serving' : 'idle').workers;
+};
+
+/** Also after the restore was cancelled. */
+const endFetching = ({ repository, directory }: Restore): Promise<unknown> =>
+  runAsServer({ repository, signal: AbortSignal.timeout(30_000) }, [
+    ...['sh', '-c', endFetchingScript, 'sh', directory],
+    ...pgbackrestOf(repository),
+  ]).catch(() => undefined);
+
+const settingsOf = (restore: Restore, workers: number): Settings => {
   const { repository, directory, tablespaces } = restore;
-  const get = [...pgbackrestOf(repository), `--pg1-path=${directory}`, 'archive-get'].map(quoted).join(' ');
+  const get = [...pgbackrestOf(repository), ...fetchingAhead(directory, workers), 'archive-get']
+    .map(quoted)
+    .join(' ');
   return {
     // The server takes any exit code up to 125 for the end of the archive. pgBackRest means that only by 1.
     restore_command: `${get} %f "%p"; code=$?; [ $code -le 1 ] || code=255; exit $code`,
@@ -149,11 +178,15 @@ export const restoreWith = async <T extends object>(
     // Newer pgBackRest refuses a backup that does not lead to the latest timeline. The server gets its own target.
     const set = [`--set=${backup.id}`, '--target-timeline=current'];
     const args = [...set, `--pg1-path=${directory}`, ...elsewhere, '--log-level-console=detail'];
-    await pgbackrest({ ...restore, onOutput: showFetching(restore) }, 'restore', ...args);
+    const workers = await workersFor(restore);
+    const through = ['sh', '-c', writeBehindScript, 'sh', directory];
+    const fetching = { ...restore, through, onOutput: showFetching(restore) };
+    await pgbackrest(fetching, 'restore', `--process-max=${workers}`, ...args);
     doing('replaying its WAL');
     const { prefix = [], relink } = tablespaces === undefined ? {} : await coverLive(restore, tablespaces);
-    const apart = { ...restore, version: backup.version, settings: settingsOf(restore), prefix };
+    const apart = { ...restore, version: backup.version, settings: settingsOf(restore, workers), prefix };
     const { result, prepared } = await withScratchServer(apart, async (at) => {
+      await endFetching(restore);
       const reached = await reachedOf(restore, at);
       const count = await ask(restore, at, 'SELECT count(*) FROM pg_prepared_xacts');
       await ask(restore, at, 'ALTER SYSTEM RESET restore_command');
@@ -169,6 +202,7 @@ export const restoreWith = async <T extends object>(
     else await (relink === undefined ? noteBeginning(restore, directory, new Date()) : relink(directory));
     return result;
   } catch (error) {
+    await endFetching(restore);
     await discard(restore);
     throw error;
   }

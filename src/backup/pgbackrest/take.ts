@@ -124,6 +124,13 @@ const waitForWal = async (work: Work): Promise<readonly string[]> => {
   return ms > archiveTimeoutMs ? [`--archive-timeout=${Math.ceil(ms / 1_000)}`] : [];
 };
 
+/**
+ * With blocks, an incremental backup stores only the changed parts of a file, and a restore over old data fetches only those. Debian 12's
+ * pgBackRest could not read them. Every release that knows PostgreSQL 17 can.
+ */
+const inBlocks = async (work: Work): Promise<readonly string[]> =>
+  Number((await liveSocket(work)).version) >= 17 ? ['--repo1-block'] : [];
+
 /** Returns what is stored afterwards. pgBackRest removes what `keep` does not cover. `primary`: how a standby reaches it. */
 export const takeBackup = async (
   work: Work,
@@ -143,6 +150,7 @@ export const takeBackup = async (
     'backup',
     `--type=${kind}`,
     ...(await waitForWal(work)),
+    ...(await inBlocks(work)),
     ...(primary.length === 0 ? [] : ['--backup-standby', ...primary]),
     ...sparing(work.repository, before, { kind, verified, now: Date.now() }),
   );
@@ -164,6 +172,9 @@ const untilArchived = async (work: Work, before: number): Promise<unknown> =>
 export const archiveNow = async (work: Work): Promise<void> => {
   await askServer(work, 'SELECT txid_current()');
   await untilArchived(work, await unarchived(work));
+  // That segment may have overtaken others of its batch. One that is begun now follows the whole batch.
+  const left = await unarchived(work);
+  if (left > 1) await untilArchived(work, left);
 };
 
 /** For work that can do without the last WAL. Only a primary can archive that. */

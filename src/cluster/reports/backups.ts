@@ -13,6 +13,9 @@ const dated = z.object({ id: z.string(), at: z.number() });
 export const backupsReport = declareReport('A member of a PostgreSQL cluster with backups', {
   backupRepository: field.text('the repository that it archives to; absent in 0.3.0'),
   backsUp: field.flag('it is set up to make backups, and its server has restarted with them'),
+  awaitsBatches: field.flag(
+    'as a standby it keeps WAL until its batch is whole, so the primary may push in parallel',
+  ),
   verifies: field.flag('it is configured to verify backups'),
   backupBy: field.text('on the primary: the instance that is to make the next backup'),
   newestBackup: dated.describe('the newest backup that it has seen'),

@@ -72,6 +72,7 @@ const roomOf = (plan: RebuildPlan, room: RebuildRoom): string => {
   const old = `the old data${room.dataBytes === undefined ? '' : ` (${showSize(room.dataBytes)})`}`;
   if (keepsData(plan, room))
     return `${old} is kept in ${plan.keptIn ?? `${datadir}/lost+found`}, with its logs, until agent rebuild --forget removes it`;
+  if (plan.mends) return `${old} is permanently overwritten`;
   return `${old} is permanently deleted before the new data arrives`;
 };
 
@@ -81,6 +82,8 @@ const usualRate = 100 * 1024 ** 2;
 const sourceOf = (plan: RebuildPlan, room: RebuildRoom): string => {
   const { from, writer, bytesPerSecond = usualRate } = plan;
   if (from === undefined) return `it fetches everything from the binary logs of ${nameOf(writer)}`;
+  if (plan.mends && !keepsData(plan, room))
+    return `it fetches what differs from the repository, or else gets a copy from ${nameOf(from)}`;
   const ms = Math.max(1, Math.round((plan.comingBytes ?? newBytes(plan, room)) / bytesPerSecond)) * 1_000;
   const why = plan.copy === undefined ? '' : ', since the binary logs could lead to the same fault';
   return `it gets a copy from ${nameOf(from)}${why}: at ${showSize(bytesPerSecond)}/s about ${showDuration(ms)}`;

@@ -222,7 +222,7 @@ describe("a cluster's archive", { timeout: 200_000 }, () => {
     const before = archived();
     const { repository } = c.work;
     const mark = `${archiveNotesOf(repository.server)}.diverged`;
-    writeFileSync(archiveScriptPath(repository), archiveScript(repository, true));
+    writeFileSync(archiveScriptPath(repository), archiveScript(repository, true, 3));
     appendFileSync(join(c.home, 'data/pg_wal/00000002.history'), withTag('', 'other'));
     appendFileSync(join(c.home, 'data/postgresql.conf'), 'synchronous_commit = local\n');
     for (const n of [2, 3]) {
@@ -294,7 +294,7 @@ describe("a cluster's archive", { timeout: 200_000 }, () => {
       return runAsServer(a.work, [
         'bash',
         '-c',
-        restoreScript(a.work.repository),
+        restoreScript(a.work.repository, 2),
         'fill',
         bin,
         `host=${b.home}`,

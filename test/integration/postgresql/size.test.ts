@@ -94,7 +94,7 @@ describe('with PostgreSQL', { timeout: 200_000 }, () => {
     const { bin = '', datadir } = repository.server;
     await b.kill();
     rmSync(datadir, { recursive: true });
-    const argv = ['bash', '-c', restoreScript(repository), 'fill', bin, `host=${a.home}`, datadir, file];
+    const argv = ['bash', '-c', restoreScript(repository, 2), 'fill', bin, `host=${a.home}`, datadir, file];
     expect(await runAsServer(b.work, argv)).toMatchObject({ code: 0, stderr: '' });
     const total = Math.floor((backups[0]?.line.dataBytes ?? 0) / 1_024) * 1_024;
     expect(parseFillOutput(readFileSync(file, 'utf8'))).toEqual({

@@ -38,7 +38,7 @@ const serverIn = async (top: string, bin: string, name: string) => {
   mkdirSync(home);
   await must(['chown', 'postgres:', home]);
   useRepository('repo');
-  writeFileSync(join(home, 'pgbackrest-archive.sh'), archiveScript(work.repository, false));
+  writeFileSync(join(home, 'pgbackrest-archive.sh'), archiveScript(work.repository, false, 3));
   const kill = () => run('pg_ctl', 'stop', '--mode=immediate');
   onTestFinished(async () => void (await kill().catch(() => undefined)));
   return {

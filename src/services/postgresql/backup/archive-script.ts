@@ -1,6 +1,7 @@
-/** The archive_command of a cluster's members ("PostgreSQL's archive" in docs/internals/backups.md). Pure. */
+/** The archive_command of a single server, and of a cluster's members ("PostgreSQL's archive" in docs/internals/backups.md). Pure. */
 import { posix } from 'node:path';
 import type { Repository } from '../../../model/repository.ts';
+import { batchName } from '../../../model/wal-transfer.ts';
 
 /** pgBackRest makes no backup unless its name is in the command. */
 export const archiveScriptPath = ({ configPath }: Repository): string =>
@@ -18,16 +19,47 @@ const isReplicated = `SELECT count(*) >= coalesce(substring(current_setting('syn
     FROM pg_stat_replication WHERE state = 'streaming' AND replay_lsn IS NOT NULL AND flush_lsn >= '$position'
     AND (sync_state <> 'async' OR current_setting('synchronous_standby_names') = '')`;
 
-/** The server runs it in the data directory, with the path of a WAL file. `isAlone`: the cluster has no other member. */
-export const archiveScript = ({ configPath, stanza, server }: Repository, isAlone: boolean): string => `
+/** How many segments are pushed together. A retry must cover no fewer than the batch that has failed, so no machine changes the most. */
+const batch = { least: 4, most: 32 };
+
+/**
+ * The server runs a script in the data directory, with the path of a WAL file. `push_batch` follows that file's push, and pushes the
+ * next ones of its timeline. It leaves out the newest, whose arrival then shows that the batch is whole.
+ */
+const opening = ({ configPath, stanza, server }: Repository, pushes: number): string => `
 export LC_ALL=C
-path=$1 name=\${1##*/} notes=${archiveNotesOf(server)}
+path=$1 name=\${1##*/} notes=${archiveNotesOf(server)} pgbackrest='pgbackrest --config=${configPath} --stanza=${stanza}'
+backrest() { $pgbackrest "$@"; }
+
+push_batch() {
+  local marks=pg_wal/archive_status files=() file
+  (( ${pushes} > 1 && \${#name} == 24 )) || return 0
+  for file in $marks/\${name:0:8}????????????????.ready; do
+    file=\${file##*/}
+    [[ ! \${file:0:24} > $name ]] || files+=("\${file:0:24}")
+    (( \${#files[@]} <= ${batch.most} )) || break
+  done
+  (( \${#files[@]} > ${batch.least} )) || return 0
+  unset 'files[-1]'
+  mkdir -p "$notes" && echo "$name \${files[-1]}" >"$notes/${batchName}" && backrest archive-push "$notes/${batchName}" || return
+  printf 'pg_wal/%s\\n' "\${files[@]}" | xargs -n 1 -P ${pushes} $pgbackrest archive-push || return 1
+  for file in "\${files[@]}"; do mv "$marks/$file.ready" "$marks/$file.done" || return; done
+}
+`;
+
+/** `pushes`: how many segments it pushes at once while it is behind. */
+export const singleArchiveScript = (repository: Repository, pushes: number): string =>
+  `${opening(repository, pushes)}\nbackrest archive-push "$path" && push_batch\n`;
+
+/** For a member. `isAlone`: the cluster has no other. */
+export const archiveScript = (repository: Repository, isAlone: boolean, pushes: number): string => {
+  const { configPath, server } = repository;
+  return `${opening(repository, pushes)}
 mapfile -t server <postmaster.pid
 read -r program _ <postmaster.opts
 # A note counts for one repository and one run of the server, which is promoted only once.
 run="\${server[0]} \${server[2]} $(cksum <${configPath})" || exit 1
 
-backrest() { pgbackrest --config=${configPath} --stanza=${stanza} "$@"; }
 sql() { "\${program%/*}/psql" -XAtw -h ${server.socketDirectory} -p ${server.port} -d postgres -c "$1"; }
 note() { printf '%s\\n' "$run" "$2" >"$notes.$1"; }
 recall() { { read -r of && [ "$of" = "$run" ] && read -r "$1"; } 2>/dev/null <"$notes.$1"; }
@@ -39,9 +71,14 @@ push() {
   [[ $code = 45 && \${file:0:8} < $timeline ]] || return $code
 }
 
+# A segment of a batch says nothing of those before it.
 read_newest() {
+  local whole last
   [[ $(backrest info --output=json) =~ .*'"max":"'([0-9A-F]{24}) ]] || return
   newest=\${BASH_REMATCH[1]}
+  backrest archive-get ${batchName} "$notes.batch"
+  case $? in 0) read -r whole last <"$notes.batch" ;; 1) ;; *) return 1 ;; esac
+  [[ ! $whole < $newest || $newest > $last ]] || newest=$whole
   note newest "$newest"
 }
 
@@ -115,7 +152,9 @@ begin_timeline() {
 archive() {
   hold && return
   recall timeline || begin_timeline || return
-  [[ $name = *.history ]] || push "$path"
+  [[ $name != *.history ]] || return 0
+  push "$path" || return
+  [[ $name != $timeline* ]] || push_batch
 }
 
 # A shutdown waits for this command, and a switchover for the shutdown. After a code above 128 the server does not try again.
@@ -136,3 +175,4 @@ done
 echo "the server stops, so the next primary archives $name" >&2
 exit 143
 `;
+};

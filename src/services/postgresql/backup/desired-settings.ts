@@ -2,16 +2,18 @@
 
 import { posix } from 'node:path';
 import { countedMembers } from '../../../cluster/members/digest.ts';
+import { backupsReport } from '../../../cluster/reports/backups.ts';
 import type { Retention } from '../../../model/backup.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { archiveTimeoutMs } from '../../../model/repository.ts';
 import { type SecretBundle, secretMatches, type Text } from '../../../model/secret.ts';
+import { type Machine, transferShare } from '../../../model/transfer.ts';
 import type { FileWant, Want } from '../../../model/want.ts';
 import { day } from '../../common/backup-options.ts';
 import { heading, textFile } from '../../common/desired-files.ts';
 import { refuse, waitFor } from '../../common/wants.ts';
-import { archiveScript, archiveScriptPath } from './archive-script.ts';
+import { archiveScript, archiveScriptPath, singleArchiveScript } from './archive-script.ts';
 import { type Backed, encryptionKey, repositoryOf, s3KeyOf } from './options.ts';
 
 type Options = { readonly [name: string]: Text[number] | undefined };
@@ -20,21 +22,30 @@ type Credentials = SecretBundle['credentials'];
 /** The settings of the server. `archive_mode` takes effect only with a restart. */
 export const archiveSettings = (backed: Backed | undefined): { readonly [name: string]: string } => {
   if (backed === undefined) return {};
-  const repository = repositoryOf(backed);
-  const { configPath, stanza } = repository;
   return {
     archive_mode: backed.isMember ? 'always' : 'on',
-    archive_command: backed.isMember
-      ? `exec bash ${archiveScriptPath(repository)} "%p"`
-      : `pgbackrest --config=${configPath} --stanza=${stanza} archive-push "%p"`,
+    archive_command: `exec bash ${archiveScriptPath(repositoryOf(backed))} "%p"`,
     archive_timeout: `${Math.round(backed.backup.logs / 1_000)}s`,
   };
 };
 
-export const archiveScriptFile = (backed: Backed, { members }: Pick<Facts, 'members'>): FileWant => {
-  const repository = repositoryOf(backed);
+/** A standby of release 0.4.0 gives a segment up once the repository has any later one, so its primary must keep their order. */
+const knowBatches = (service: string, { members, peers, identity }: Facts): boolean => {
   const list = lastKnown(members)?.value;
-  const script = archiveScript(repository, list !== undefined && countedMembers(list).length === 1);
+  const knowing = peers.filter(({ status }) => backupsReport.anyAge(status, service).awaitsBatches);
+  const ids = [lastKnown(identity)?.value, ...knowing].map((one) => one?.instance);
+  return list !== undefined && countedMembers(list).every(({ id }) => ids.includes(id));
+};
+
+export const archiveScriptFile = (backed: Backed, facts: Facts): FileWant => {
+  const repository = repositoryOf(backed);
+  const list = lastKnown(facts.members)?.value;
+  const isAlone = list !== undefined && countedMembers(list).length === 1;
+  // A push waits for the repository for half of its time.
+  const pushes = 2 * transferShare(facts.host, 'serving').workers;
+  const script = backed.isMember
+    ? archiveScript(repository, isAlone, knowBatches(backed.service, facts) ? pushes : 1)
+    : singleArchiveScript(repository, pushes);
   return { ...textFile(archiveScriptPath(repository), script, 'it archives the WAL'), lasting: true };
 };
 
@@ -62,6 +73,8 @@ const placeOf = (backed: Backed, credentials: Credentials, home: string | undefi
     'repo1-s3-uri-style': backup.uri_style ?? 'path',
     'repo1-storage-verify-tls': backup.verify_tls === false ? 'n' : 'y',
     'repo1-storage-ca-file': backup.ca_file,
+    // Each process has one part on its way. A WAL segment is then one request.
+    'repo1-storage-upload-chunk-size': '16MB',
     'repo1-s3-key-type': login === undefined ? 'auto' : 'shared',
     'repo1-s3-key': login?.username,
     'repo1-s3-key-secret': login?.password,
@@ -74,7 +87,12 @@ const section = (name: string, options: Options): Text => [
 ];
 
 /** `home`: the host's region. */
-export const configFile = (backed: Backed, credentials: Credentials, home?: string): FileWant => {
+export const configFile = (
+  backed: Backed,
+  credentials: Credentials,
+  home?: string,
+  machine?: Machine,
+): FileWant => {
   const { service, backup, server } = backed;
   const { configPath, stanza } = repositoryOf(backed);
   const pass = credentials[encryptionKey]?.password;
@@ -84,7 +102,10 @@ export const configFile = (backed: Backed, credentials: Credentials, home?: stri
     ...retention(backup.keep),
     // Small files are stored together: a database has a thousand of them, and each would be a request.
     'repo1-bundle': 'y',
+    // An incremental backup must have the type of its full one. The level may change.
     'compress-type': 'zst',
+    'compress-level': '1',
+    'process-max': machine && `${transferShare(machine, 'serving').workers}`,
     'start-fast': 'y',
     'archive-timeout': `${archiveTimeoutMs / 1_000}`,
     // It refuses archive_mode = always, for fear that standbys push WAL too.
@@ -137,12 +158,12 @@ const obstacleOf = ({ backup }: Backed, { name, credentials }: SecretBundle): Wa
 };
 
 /** The file, or why it cannot be written. It waits for the secret: nobody would notice that backups are not encrypted. */
-export const settingsWant = (backed: Backed, facts: Pick<Facts, 'secrets' | 'identity'>): Want => {
+export const settingsWant = (backed: Backed, facts: Pick<Facts, 'secrets' | 'identity' | 'host'>): Want => {
   const bundle = lastKnown(facts.secrets)?.value;
   if (bundle === undefined)
     return waitFor('local', 'the secret is read', ['the secret'], 'it may have the keys for backups');
   return (
     obstacleOf(backed, bundle) ??
-    configFile(backed, bundle.credentials, lastKnown(facts.identity)?.value.region)
+    configFile(backed, bundle.credentials, lastKnown(facts.identity)?.value.region, facts.host)
   );
 };

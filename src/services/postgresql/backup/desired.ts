@@ -55,6 +55,7 @@ export const beforeCreating = (
   return [
     pgbackrest,
     settings,
+    archiveScriptFile(backed, facts),
     ...(isPhysical(input) ? first.map(forStandby) : first),
     ...(isHeld ? [] : create),
   ];
@@ -127,7 +128,7 @@ export const backupStages = (
       : []),
     pgbackrest,
     settingsWant(backed, facts),
-    ...(backed.isMember ? [archiveScriptFile(backed, facts)] : []),
+    archiveScriptFile(backed, facts),
     ...timerWants(timerFilesOf(service, 'backup')),
     ...repositoryWants(service, locationOf(repositoryOf(backed)), facts),
     ...(backed.isMember ? turnWants(service, facts, seen.isRunning === true) : []),

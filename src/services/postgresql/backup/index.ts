@@ -67,6 +67,7 @@ export const withBackups = (server: Postgresql): Postgresql => ({
       ...publishRewind(facts),
       ...backupsReport.write({
         backupRepository: locationOf(repositoryOf(backed)),
+        awaitsBatches: true,
         verifies: input.options.backup?.verify !== undefined,
         backsUp: observed.backups?.hasServer === true && archives,
       }),

@@ -1,4 +1,4 @@
-/** Replaces a member's data: by pg_rewind, or by a copy. An order on disk drives it, and a unit of its own does the work. Pure. */
+/** Replaces a member's data: by pg_rewind, from the repository, or by a copy. An order on disk drives it, and a unit of its own does the work. Pure. */
 
 import { nameOfVoter } from '../../../cluster/members/digest.ts';
 import type { BaseFacts } from '../../../engine/profile/profile.ts';
@@ -8,6 +8,7 @@ import { lastKnown } from '../../../model/reading.ts';
 import type { Voter } from '../../../model/roles.ts';
 import { maxLagSeconds } from '../../../model/verdict.ts';
 import type { Want } from '../../../model/want.ts';
+import { writeBehindScript } from '../../../model/write-behind.ts';
 import { textFile } from '../../common/desired-files.ts';
 import { commandOf } from '../../common/desired-unit.ts';
 import { stopUnit, waitFor } from '../../common/wants.ts';
@@ -23,6 +24,7 @@ import { conninfoOf } from './connection.ts';
 import { progressLine } from './fill-output.ts';
 import type { Fill, MemberFile } from './observed.ts';
 import { keptPrefix, memberPlacesOf, rewindingName } from './places.ts';
+import { hasJustCopied } from './rejoin.ts';
 import {
   activeEpoch,
   holderReport,
@@ -43,6 +45,9 @@ const retryMs = 5_000;
 /** How long a copy may stand still, ms. It begins with a checkpoint on its donor. */
 const stillMs = 600_000;
 
+/** So many tries begin with the repository. Each goes on with what the one before has left. */
+const repositoryTries = 3;
+
 /** The errors of pg_rewind and libpq for a source that has stopped, or cannot be reached. */
 const lostSource =
   'connection to server|server closed the connection|could not (receive|send) data|SSL SYSCALL error|SSL connection has been closed|terminating connection';
@@ -61,7 +66,7 @@ SELECT 'CHECKPOINT' FROM pg_control_checkpoint() WHERE left(redo_wal_file, 8) <>
 const fillScript = (input: Input): string => {
   const { order, member, fillError, role, applyDelay } = memberPlacesOf(input);
   return `set -eu
-bin=$1 method=$2 source=$3 kept=$4 saved=\${5-} first=\${6-} last=\${7-} order=${shellWord(order)}
+bin=$1 method=$2 source=$3 kept=$4 repository=\${5-} saved=\${6-} first=\${7-} last=\${8-} order=${shellWord(order)}
 cd ${shellWord(placesOf(input).folder)}
 [ -e "$order" ] || exit 0
 rm -f ${role} ${shellWord(applyDelay)}
@@ -105,10 +110,11 @@ if [ "$method" = rewind ] && [ ! -e ${rewindingName} ]; then
   ! grep -Eq '${lostSource}' ${fillError} || grep -q 'need to copy' ${fillError} || withdraw
 fi
 [ -z "$kept" ] || [ -e "$kept" ] || [ ! -e data ] || mv -T data "$kept"
-rm -rf data .hostkeel-copy
-if [ "$method" != restore ] || ! bash ${restoreScriptPath(input)} "$bin" "$source" "$PWD/.hostkeel-copy" ${fillError}; then
+[ ! -e data ] || { rm -rf .hostkeel-copy; mv -T data .hostkeel-copy; }
+if [ -z "$repository" ] || ! bash ${restoreScriptPath(input)} "$bin" "$source" "$PWD/.hostkeel-copy" ${fillError}; then
   rm -rf .hostkeel-copy
-  try unless_still "$bin/pg_basebackup" --no-password --checkpoint=fast --no-manifest --progress --dbname="$source" --pgdata=.hostkeel-copy
+  try unless_still sh -c ${shellWord(writeBehindScript)} sh . \\
+    "$bin/pg_basebackup" --no-password --checkpoint=fast --no-manifest --progress --dbname="$source" --pgdata=.hostkeel-copy
 fi
 older_wal .hostkeel-copy
 mv -T .hostkeel-copy data
@@ -136,6 +142,7 @@ export const orderWants = (
   origin: Pick<MemberFile, 'adopted' | 'copiesSource'> = {},
 ): readonly Want[] => {
   const { input, facts, observed } = pass;
+  const member = memberOf(observed);
   const next: MemberFile = {
     v: 1,
     cluster: input.config.cluster.name,
@@ -145,7 +152,8 @@ export const orderWants = (
     ...origin,
     fill: {
       ...how,
-      of: memberOf(observed)?.server ?? '',
+      ...(member && hasJustCopied(input, facts, member) && { fromMember: true }),
+      of: member?.server ?? '',
       epoch: activeEpoch(facts)?.epoch ?? 0,
       at: Math.floor(facts.at.wall),
     },
@@ -265,12 +273,11 @@ export const fillWants = (
         'none with the data answers',
       ),
     ];
-  // Only once, because data from the repository may be what failed to follow.
-  const restoring = fill?.of === '' && tries === 0 ? restoreWants(input, facts) : [];
-  const [copy, origin] =
-    restoring.length > 0
-      ? ['restore', `the repository, or else ${nameOfVoter(from)}`]
-      : ['copy', `${nameOfVoter(from)}${rewinds ? ', by pg_rewind' : ''}`];
+  // Data that is kept cannot be built on, and a member's copy needs less replay.
+  const mayRestore = !fill?.keeps && !fill?.fromMember && tries < repositoryTries;
+  const restoring = mayRestore ? restoreWants(input, facts) : [];
+  const copy = `${restoring.length > 0 ? 'the repository, or else ' : ''}${nameOfVoter(from)}`;
+  const origin = rewinds ? `${nameOfVoter(from)}, by pg_rewind` : copy;
   const because = `it comes from ${origin}`;
   const kept = fill?.keeps
     ? `${keptPrefix}${new Date(fill.at).toISOString().slice(0, 19).replaceAll(/\W/g, '')}`
@@ -289,9 +296,10 @@ export const fillWants = (
       pass,
       [
         bin,
-        rewinds ? 'rewind' : copy,
+        rewinds ? 'rewind' : 'copy',
         `${conninfoOf(input, facts, observed, from.address)} dbname=postgres`,
         kept,
+        restoring.length > 0 ? 'repository' : '',
         ...(fill?.saves ? [fill.saves.file, fill.saves.first, fill.saves.last] : []),
       ],
       because,

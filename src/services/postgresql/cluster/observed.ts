@@ -14,6 +14,8 @@ export interface Fill {
   /** The identity of the data before; empty if there was none. */
   readonly of: string;
   readonly keeps: boolean;
+  /** The repository is not used, because its data may be what has just failed to follow. */
+  readonly fromMember?: true;
   /** The segments of the old data's WAL that are archived into `file` first. */
   readonly saves?: { readonly first: string; readonly last: string; readonly file: string };
   readonly epoch: number;

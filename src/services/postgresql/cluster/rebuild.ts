@@ -24,7 +24,7 @@ import { donorsOf, orderWants } from './desired-fill.ts';
 import type { MemberFile, ServerState } from './observed.ts';
 import { keptPrefix } from './places.ts';
 import { divergence } from './position.ts';
-import { isFresh } from './rejoin.ts';
+import { hasJustCopied, isFresh } from './rejoin.ts';
 import {
   holderReport,
   incarnationOf,
@@ -114,6 +114,7 @@ const decideRebuild = (input: Input, facts: Facts, observed: Observed): RebuildD
     freeBytes,
     totalBytes,
     ...(errant && { errant }),
+    ...(input.options.backup && !hasJustCopied(input, facts, member) && { mends: true }),
     ...(dataBytes !== undefined && { comingBytes: dataBytes }),
     ...acknowledgersOf(scope),
   };

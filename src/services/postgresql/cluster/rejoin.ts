@@ -34,6 +34,10 @@ export const isFresh = (input: Input, facts: BaseFacts, member: MemberFile): boo
   !lastKnown(facts.roles)?.value.writers.some(({ holder }) => holder.server === member.server) &&
   witnessNoteOf(input, facts)?.marks.includes(member.server) !== true;
 
+/** Such data may come from the repository, so its replacement must not. */
+export const hasJustCopied = (input: Input, facts: BaseFacts, member: MemberFile): boolean =>
+  member.fill?.method === 'copy' && isFresh(input, facts, member);
+
 /** It would take the source's next timeline of that number for the one that it knows, or never leave its own. */
 export const deadEndOf = ({ later }: ServerState, source: string): Obstacle | undefined => {
   const next = later.at(-1);
