@@ -18,7 +18,7 @@ export const fetchingAhead = (directory: string, workers: number): readonly stri
   '--archive-async',
   `--spool-path=${spoolIn(directory)}`,
   `--lock-path=${spoolIn(directory)}`,
-  `--process-max=${Math.max(2, workers)}`,
+  `--process-max=${workers}`,
   `--archive-get-queue-max=${Math.max(128, 32 * workers)}MB`,
 ];
 

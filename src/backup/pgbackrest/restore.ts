@@ -2,15 +2,14 @@
 
 import { dirname, join } from 'node:path';
 import { rm } from '../../host/files/guarded.ts';
-import { linuxMachine } from '../../host/machine/linux.ts';
 import { messageOf } from '../../lib/message.ts';
 import { showProgress, showSize } from '../../lib/quantity.ts';
 import { OperatorError } from '../../model/errors.ts';
-import { transferShare } from '../../model/transfer.ts';
 import { endFetchingScript, fetchingAhead } from '../../model/wal-transfer.ts';
-import { writeBehindScript } from '../../model/write-behind.ts';
 import { makeDirectoryFor } from '../runner/scratch.ts';
+import { shareHere } from '../runner/share.ts';
 import { isAccessible } from '../runner/tool.ts';
+import { writingBehind } from '../runner/write-behind.ts';
 import { freeBytes } from '../store/room.ts';
 import { timelineOf } from './catalog.ts';
 import { type Settings, withScratchServer } from './scratch-server.ts';
@@ -66,7 +65,7 @@ const keepingWal: Settings = { archive_mode: 'on', archive_command: '' };
 /** Beside the host's running server, a restore leaves that server its share. */
 const workersFor = async ({ repository }: Restore): Promise<number> => {
   const isServing = await isAccessible(join(repository.server.datadir, 'postmaster.pid'));
-  return transferShare(await linuxMachine('/').facts(undefined), isServing ? 'serving' : 'idle').workers;
+  return (await shareHere(isServing ? 'serving' : 'idle')).streams;
 };
 
 /** Also after the restore was cancelled. */
@@ -179,9 +178,10 @@ export const restoreWith = async <T extends object>(
     const set = [`--set=${backup.id}`, '--target-timeline=current'];
     const args = [...set, `--pg1-path=${directory}`, ...elsewhere, '--log-level-console=detail'];
     const workers = await workersFor(restore);
-    const through = ['sh', '-c', writeBehindScript, 'sh', directory];
-    const fetching = { ...restore, through, onOutput: showFetching(restore) };
-    await pgbackrest(fetching, 'restore', `--process-max=${workers}`, ...args);
+    const fetching = { ...restore, onOutput: showFetching(restore) };
+    await writingBehind(directory, signal, (until) =>
+      pgbackrest({ ...fetching, signal: until }, 'restore', `--process-max=${workers}`, ...args),
+    );
     doing('replaying its WAL');
     const { prefix = [], relink } = tablespaces === undefined ? {} : await coverLive(restore, tablespaces);
     const apart = { ...restore, version: backup.version, settings: settingsOf(restore, workers), prefix };

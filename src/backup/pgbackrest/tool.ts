@@ -101,16 +101,11 @@ export const pgbackrestOf = ({ configPath, stanza }: Repository): readonly strin
 const sessionOf = async ({ server }: Repository): Promise<string> =>
   superuserSessionOn(await readFile(`${server.datadir}/PG_VERSION`, 'utf8').then(Number, () => undefined));
 
-/** `through`: a program that executes it. */
 export const pgbackrest = async (
-  {
-    onOutput,
-    through = [],
-    ...work
-  }: Work & Pick<How, 'onOutput'> & { readonly through?: readonly string[] },
+  { onOutput, ...work }: Work & Pick<How, 'onOutput'>,
   ...args: readonly string[]
 ): Promise<string> => {
-  const result = await runAsServer(work, [...through, ...pgbackrestOf(work.repository), ...args], {
+  const result = await runAsServer(work, [...pgbackrestOf(work.repository), ...args], {
     env: { PGOPTIONS: await sessionOf(work.repository) },
     ...(onOutput && { onOutput }),
   });

@@ -154,4 +154,18 @@ describe('old data', { timeout: 300_000 }, () => {
     rmSync(join(a.home, 'data'), { recursive: true });
     expect(await fill(a, b)).toBeGreaterThan(whole * 0.9);
   });
+
+  it('is not mended from a backup whose replay would take longer than a copy', async () => {
+    const { a, b } = await startArchivingServers();
+    await backUp(a);
+    await b.kill();
+    await a.sql("SELECT pg_logical_emit_message(true, '', repeat('x', 20000000))");
+    const { repository } = b.work;
+    const { bin = '', datadir } = repository.server;
+    const argv = ['bash', '-c', restoreScript(repository, 2, 0), 'fill', bin, `host=${a.home}`, datadir];
+    expect(await runAsServer(b.work, argv)).toMatchObject({
+      code: 1,
+      stderr: expect.stringMatching(/the \d\d MiB of WAL since backup \S+ would take longer than a copy/),
+    });
+  });
 });

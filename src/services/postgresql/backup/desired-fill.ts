@@ -5,10 +5,10 @@ import type { Repository } from '../../../model/repository.ts';
 import { transferShare } from '../../../model/transfer.ts';
 import { endFetchingScript, fetchingAhead } from '../../../model/wal-transfer.ts';
 import type { Want } from '../../../model/want.ts';
-import { writeBehindScript } from '../../../model/write-behind.ts';
 import { textFile } from '../../common/desired-files.ts';
 import type { Input } from '../options.ts';
 import { placesOf } from '../places.ts';
+import { writeBehindScript } from '../write-behind-script.ts';
 import { backedOf } from './backed.ts';
 import { pgbackrest } from './desired.ts';
 import { settingsWant } from './desired-settings.ts';
@@ -16,13 +16,19 @@ import { repositoryOf } from './options.ts';
 
 export const restoreScriptPath = (input: Input): string => `${placesOf(input).settings}/restore.sh`;
 
-/** The label and the kB of the newest backup that leads to the member's timeline. One without damaged pages goes first. */
+/** The kB of WAL that are always worth a replay. Beyond that, and beyond half of the data's size, a member's copy is faster. */
+const shortReplayKb = 2 ** 20;
+
+/**
+ * The newest backup that leads to the member's timeline: its label, its kB, and the kB of WAL since. One without damaged pages goes
+ * first.
+ */
 const bestBackup = `WITH ends (timeline, fork) AS (
     SELECT entry[1]::int, entry[2]::pg_lsn
       FROM pg_read_binary_file('pg_wal/' || :'name' || '.history', 0, 16777216, true) history,
         regexp_matches(encode(history, 'escape'), '^([0-9]+)[[:blank:]]+([0-9A-F/]+)', 'gn') entry
     UNION ALL SELECT :timeline, 'FFFFFFFF/FFFFFFFF')
-  SELECT backup ->> 'label', (backup #>> '{info,size}')::bigint / 1024
+  SELECT backup ->> 'label', (backup #>> '{info,size}')::bigint / 1024, floor((:'position'::pg_lsn - (backup #>> '{lsn,stop}')::pg_lsn) / 1024)
     FROM jsonb_array_elements(:'info'::jsonb #> '{0,backup}') WITH ORDINALITY AS listed (backup, place)
     JOIN ends ON ('x' || left(backup #>> '{archive,stop}', 8))::bit(32)::int = timeline AND (backup #>> '{lsn,stop}')::pg_lsn <= fork
     ORDER BY backup @> '{"error": true}', place DESC LIMIT 1`;
@@ -38,10 +44,11 @@ const timelineSeconds = 60;
 export const restoreScript = (
   { configPath, stanza, server }: Repository,
   workers: number,
+  shortReplay = shortReplayKb,
 ): string => `set -euo pipefail
 bin=$1 source=$2 into=$3 progress=\${4:-/dev/null} backrest='pgbackrest --config=${configPath} --stanza=${stanza}'
 refuse() { echo "the repository is not used: $1" >&2; exit 1; }
-IFS='|' read -r system timeline _ < <("$bin/psql" -XAtw -d "$source replication=true" -c IDENTIFY_SYSTEM)
+IFS='|' read -r system timeline position _ < <("$bin/psql" -XAtw -d "$source replication=true" -c IDENTIFY_SYSTEM)
 # A restore that fails would leave files in their directories.
 [ "$("$bin/psql" -XAtw -d "$source" -c 'SELECT count(*) FROM pg_tablespace')" = 2 ] || refuse 'there are tablespaces'
 name=$(printf %08X "$timeline") reached=false percent=0
@@ -54,11 +61,12 @@ while :; do
   sleep 1
 done
 newest=\${BASH_REMATCH[1]}
-IFS='|' read -r label total < <("$bin/psql" -XAtw -d "$source" -v name="$name" -v timeline="$timeline" 3<<<"$info" <<'SQL'
+IFS='|' read -r label total replay < <("$bin/psql" -XAtw -d "$source" -v name="$name" -v timeline="$timeline" -v position="$position" 3<<<"$info" <<'SQL'
 \\set info \`cat <&3\`
 ${bestBackup}
 SQL
 ) || refuse "none of its backups leads to timeline $timeline"
+((replay <= ${shortReplay} || replay <= total / 2)) || refuse "the $((replay / 1024)) MiB of WAL since backup $label would take longer than a copy"
 # pgBackRest compares only a directory that looks like the data of a stopped server.
 mkdir -p -m 700 "$into"
 touch "$into/PG_VERSION"
@@ -94,7 +102,7 @@ export const restoreWants = (input: Input, facts: Facts): readonly Want[] => {
   if (backed === undefined || settings?.kind !== 'file') return [];
   const script = textFile(
     restoreScriptPath(input),
-    restoreScript(repositoryOf(backed), transferShare(facts.host, 'idle').workers),
+    restoreScript(repositoryOf(backed), transferShare(facts.host, 'idle').streams),
     'it fills a member',
   );
   return [pgbackrest, settings, { ...script, lasting: true }];

@@ -105,7 +105,7 @@ export const configFile = (
     // An incremental backup must have the type of its full one. The level may change.
     'compress-type': 'zst',
     'compress-level': '1',
-    'process-max': machine && `${transferShare(machine, 'serving').workers}`,
+    'process-max': machine && `${transferShare(machine, 'serving').streams}`,
     'start-fast': 'y',
     'archive-timeout': `${archiveTimeoutMs / 1_000}`,
     // It refuses archive_mode = always, for fear that standbys push WAL too.

@@ -3,6 +3,7 @@
  * program syncs, so that the disk and the program would take turns. Pure.
  */
 
-/** Arguments: a directory on that disk, and the program. The loop is no child of the program, and ends with it. */
+/** Arguments: a directory on that disk, and the program. The loop is no child of the program, and ends with it. The program has
+ * to sync its files itself, which also tells it of a write that was lost. */
 export const writeBehindScript =
   '( while sleep 0.2 && kill -0 $$; do sync -f "$1"; done & ) </dev/null >/dev/null 2>&1; shift; exec "$@"';
