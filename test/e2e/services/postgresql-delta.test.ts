@@ -14,7 +14,8 @@ import { sql } from '../../../lab/cluster/look.ts';
 import { primaryHostOf } from '../../../lab/cluster/standing.ts';
 import { startMinioBeside, tlsS3 } from '../../../lab/s3/beside-hosts.ts';
 import { login } from '../../../lab/s3/minio.ts';
-import { fillsOf, rolesOf, succeeds, untilWhole } from '../../support/postgresql/cluster.ts';
+import { rebuildsOverOldData } from '../../support/journey/postgresql-delta.ts';
+import { fillsOf, rolesOf, untilWhole } from '../../support/postgresql/cluster.ts';
 
 const patiently = { timeout: 240_000, interval: 1_000 };
 const folder = '/var/lib/hostkeel-db';
@@ -88,9 +89,7 @@ afterAll(() => cluster?.down(), 120_000);
 it('a rebuild that discards the old data builds on it', async () => {
   const [, replica] = await rolesOf(cluster.hosts);
   await sql(replica, 'CHECKPOINT');
-  const rebuild = ['rebuild', '--anyway', '--discard'];
-  expect(await succeeds(replica, ...rebuild, '--dry-run')).toContain('fetches what differs');
-  expect(await receivedWhile(replica, () => ok(replica, ...rebuild, '--yes'))).toBeLessThan(tableBytes / 2);
+  expect(await receivedWhile(replica, () => rebuildsOverOldData(cluster.hosts))).toBeLessThan(tableBytes / 2);
 }, 600_000);
 
 it('a rebuild that keeps the old data leaves it whole, and copies a member', async () => {
