@@ -56,7 +56,7 @@ beforeAll(async () => {
   cluster = await layCluster({ name: 'pg-delta', server: 'postgresql', yaml });
   await cluster.aws.world.putSecret(postgresqlSecretName, {
     ...postgresqlSecrets,
-    'backup-encryption': 'a passphrase',
+    'backup-encryption': '7d1f0c9be24a8635f1d07c4e9a2b5863',
     'backup-s3': { username: login.AWS_ACCESS_KEY_ID, password: login.AWS_SECRET_ACCESS_KEY },
   });
   const [first, ...others] = cluster.hosts as [Host, Host, Host];
