@@ -19,18 +19,23 @@ module "mysql" {
   engine        = var.engine
   network       = module.network
   image         = var.image
+  image_rollout = var.image_rollout
   ssh           = var.public_key != null
   public_key    = var.public_key
   instance_type = var.instance_type
   read_replicas = var.read_replicas
-  data_gb       = var.data_gb
-  data_max_gb   = var.data_max_gb
   routers       = var.routers
   pooler        = var.pooler
   alert_topic   = var.alert_topic
   cloudwatch    = var.cloudwatch
   user_data     = replace(file("${local.files}/user-data.yaml"), "orders", var.name)
   policy        = replace(file("${local.files}/policy.json"), "orders", var.name)
+
+  data_gb         = var.data_gb
+  data_max_gb     = var.data_max_gb
+  data_throughput = var.data_throughput
+  data_iops       = var.data_iops
+  root_gb         = var.root_gb
 
   configuration = var.configuration == null ? null : {
     text       = replace(file(var.configuration), "/(?m)^(  name: |  credentials: )orders([/\\s])/", "$${1}${var.name}$${2}")

@@ -37,3 +37,8 @@ output "secret" {
   description = "The name of the secret."
   value       = module.mysql.secret
 }
+
+output "image_command" {
+  description = "With image_rollout = \"root-volume\": the command that gives the running hosts the image."
+  value       = module.mysql.image_command
+}

@@ -15,6 +15,12 @@ variable "image" {
   description = "The id of the image that Packer made."
 }
 
+variable "image_rollout" {
+  type        = string
+  default     = "refresh"
+  description = "How running hosts get a new image. refresh: an instance refresh replaces them, and copies all data. root-volume: Terraform starts no refresh, whatever you edit, and you run the output image_command."
+}
+
 variable "public_key" {
   type        = string
   default     = null
@@ -61,6 +67,24 @@ variable "data_max_gb" {
   type        = number
   default     = null
   description = "The size up to which a data volume grows as it fills, in GiB. Without it, none grows."
+}
+
+variable "data_throughput" {
+  type        = number
+  default     = null
+  description = "The throughput of each host's data volume: 125 to 2000 MiB/s, and at most a quarter of data_iops. Without it, 125."
+}
+
+variable "data_iops" {
+  type        = number
+  default     = null
+  description = "The operations a second of each host's data volume: 3000 to 80000, and at most 500 for each GiB. Without it, 3000."
+}
+
+variable "root_gb" {
+  type        = number
+  default     = null
+  description = "The size of each host's root volume, in GiB. Without it, data_gb and 16 more. With less, backups are verified on the data volume: see docs/size.md. The image must then be of release 0.5.0 or later."
 }
 
 variable "routers" {

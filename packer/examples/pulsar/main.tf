@@ -20,6 +20,7 @@ module "pulsar" {
   name          = var.name
   network       = module.network
   image         = var.image
+  image_rollout = var.image_rollout
   ssh           = var.public_key != null
   public_key    = var.public_key
   instance_type = var.instance_type
@@ -40,7 +41,7 @@ module "pulsar" {
   }
 
   volumes = {
-    f = { path = "/var/lib/bookkeeper", gb = var.data_gb }
+    f = { path = "/var/lib/bookkeeper", gb = var.data_gb, throughput = var.data_throughput, iops = var.data_iops }
     g = { path = "/var/lib/zookeeper", gb = 20 }
   }
 

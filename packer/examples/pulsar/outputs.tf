@@ -27,3 +27,8 @@ output "configuration" {
   description = "Where the configuration is stored, if it is."
   value       = module.pulsar.configuration
 }
+
+output "image_command" {
+  description = "With image_rollout = \"root-volume\": the command that gives the running hosts the image."
+  value       = module.pulsar.image_command
+}

@@ -9,6 +9,12 @@ variable "image" {
   description = "The id of the image that Packer made."
 }
 
+variable "image_rollout" {
+  type        = string
+  default     = "refresh"
+  description = "How running hosts get a new image. refresh: an instance refresh replaces them, and copies all data. root-volume: Terraform starts no refresh, whatever you edit, and you run the output image_command."
+}
+
 variable "public_key" {
   type        = string
   default     = null
@@ -49,6 +55,18 @@ variable "data_gb" {
   type        = number
   default     = 200
   description = "The size of each host's data volume, in GiB."
+}
+
+variable "data_throughput" {
+  type        = number
+  default     = null
+  description = "The throughput of each bookie's volume: 125 to 2000 MiB/s, and at most a quarter of data_iops. Without it, 125."
+}
+
+variable "data_iops" {
+  type        = number
+  default     = null
+  description = "The operations a second of each bookie's volume: 3000 to 80000, and at most 500 for each GiB. Without it, 3000."
 }
 
 variable "cloudwatch" {

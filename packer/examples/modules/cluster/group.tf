@@ -2,6 +2,7 @@
 
 # A new host is in service once it has the data, and an old one goes once the others can do without it: their agents complete
 # these hooks, and prolong them until then. The keys are those of the agent's configuration.
+# AWS ends a wait after 100 timeouts or 48 hours, whichever is less. So a timeout below 1728 s would cut a long copy short.
 locals {
   heartbeat_timeout = 3600
   hooks = {
@@ -41,14 +42,17 @@ resource "aws_autoscaling_group" "this" {
     }
   }
 
-  # A new version of the launch template replaces all hosts, one after the other.
-  instance_refresh {
-    strategy = "Rolling"
-    preferences {
-      min_healthy_percentage       = 100
-      max_healthy_percentage       = 110
-      instance_warmup              = 300 # The balancer may take minutes to begin checking a new host.
-      scale_in_protected_instances = "Refresh"
+  # A new version of the launch template replaces all hosts, one after the other. `cluster.sh refresh` has the same preferences.
+  dynamic "instance_refresh" {
+    for_each = var.image_rollout == "refresh" ? [true] : []
+    content {
+      strategy = "Rolling"
+      preferences {
+        min_healthy_percentage       = 100
+        max_healthy_percentage       = 110
+        instance_warmup              = 300 # The balancer may take minutes to begin checking a new host.
+        scale_in_protected_instances = "Refresh"
+      }
     }
   }
 
@@ -68,8 +72,9 @@ resource "aws_autoscaling_group" "this" {
       error_message = "With read_replicas, the configuration must have cluster.read_replicas: true. Without it the further hosts wait for a vote."
     }
 
-    # A change of the first replaces the group. Resuming the second terminates hosts that were stopped on purpose.
-    ignore_changes = [initial_lifecycle_hook, suspended_processes]
+    # A change of the first replaces the group. Resuming the second terminates hosts that were stopped on purpose, or whose root
+    # volume is being replaced. `agent fleet image` notes in a tag which processes it has suspended.
+    ignore_changes = [initial_lifecycle_hook, suspended_processes, tag]
   }
 
   # What the agents need at their first boot.

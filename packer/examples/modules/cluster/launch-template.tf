@@ -41,6 +41,8 @@ resource "aws_launch_template" "this" {
     ebs {
       volume_type           = "gp3"
       volume_size           = var.root_gb
+      throughput            = var.root_throughput
+      iops                  = var.root_throughput == null ? null : max(3000, 4 * var.root_throughput)
       encrypted             = true
       delete_on_termination = true
     }
@@ -53,6 +55,8 @@ resource "aws_launch_template" "this" {
       ebs {
         volume_type           = "gp3"
         volume_size           = block_device_mappings.value.gb
+        throughput            = block_device_mappings.value.throughput
+        iops                  = block_device_mappings.value.iops
         encrypted             = true
         delete_on_termination = false
       }

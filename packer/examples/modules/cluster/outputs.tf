@@ -51,3 +51,8 @@ output "hosts_security_group" {
   description = "That of the members."
   value       = aws_security_group.hosts.id
 }
+
+output "image_command" {
+  description = "With image_rollout = \"root-volume\": the command that gives the running hosts the image."
+  value       = var.image_rollout == "refresh" ? null : "agent fleet image --group ${aws_autoscaling_group.this.name} --region ${data.aws_region.current.region} --to ${var.image}"
+}

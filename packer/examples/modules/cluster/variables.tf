@@ -31,6 +31,17 @@ variable "image" {
   }
 }
 
+variable "image_rollout" {
+  type        = string
+  default     = "refresh"
+  description = "refresh: a change of the launch template starts an instance refresh. root-volume: none does, and `agent fleet image` rolls an image out."
+
+  validation {
+    condition     = contains(["refresh", "root-volume"], var.image_rollout)
+    error_message = "image_rollout must be \"refresh\" or \"root-volume\"."
+  }
+}
+
 # Apart from the key, which may be unknown until the apply.
 variable "ssh" {
   type        = bool
@@ -105,8 +116,8 @@ variable "secret" {
 }
 
 variable "volumes" {
-  type        = map(object({ path = string, gb = number, max_gb = optional(number) }))
-  description = "Each host's data volumes, by the last letter of the device: f to p."
+  type        = map(object({ path = string, gb = number, max_gb = optional(number), throughput = optional(number), iops = optional(number) }))
+  description = "Each host's data volumes, by the last letter of the device: f to p. They are gp3: without throughput and iops, 125 MiB/s and 3000 operations a second."
 
   validation {
     condition     = alltrue([for letter, volume in var.volumes : can(regex("^[f-p] (/[\\w.-]+)+ [1-9]\\d*$", "${letter} ${volume.path} ${volume.gb}"))])
@@ -117,12 +128,49 @@ variable "volumes" {
     condition     = alltrue([for volume in var.volumes : volume.max_gb == null ? true : volume.max_gb >= volume.gb && volume.max_gb <= 65536])
     error_message = "The limit of a volume must be between its size and 65536 GiB."
   }
+
+  validation {
+    condition     = alltrue([for volume in var.volumes : volume.throughput == null ? true : volume.throughput >= 125 && volume.throughput <= 2000 && volume.throughput % 1 == 0])
+    error_message = "The throughput of a gp3 volume (data_throughput) must be a whole number from 125 to 2000 MiB/s."
+  }
+
+  validation {
+    condition     = alltrue([for volume in var.volumes : volume.iops == null ? true : volume.iops >= 3000 && volume.iops <= 80000 && volume.iops % 1 == 0])
+    error_message = "The operations a second of a gp3 volume (data_iops) must be a whole number from 3000 to 80000."
+  }
+
+  validation {
+    condition = alltrue([for volume in var.volumes : coalesce(volume.iops, 3000) <= max(3000, 500 * volume.gb)])
+    error_message = join(" ", concat(["A gp3 volume has at most 500 operations a second for each GiB."], [
+      for volume in var.volumes : "For ${volume.iops}, raise the size of ${volume.path} (data_gb) to ${ceil(volume.iops / 500)}."
+      if coalesce(volume.iops, 3000) > max(3000, 500 * volume.gb)
+    ]))
+  }
+
+  validation {
+    condition = alltrue([for volume in var.volumes : 4 * coalesce(volume.throughput, 125) <= coalesce(volume.iops, 3000)])
+    error_message = join(" ", concat(["A gp3 volume needs 4 operations a second for each MiB/s."], [
+      for volume in var.volumes : "For ${volume.throughput} MiB/s, raise the operations of ${volume.path} (data_iops) to ${4 * volume.throughput}."
+      if 4 * coalesce(volume.throughput, 125) > coalesce(volume.iops, 3000)
+    ]))
+  }
 }
 
 variable "root_gb" {
   type        = number
   default     = 32
   description = "The size of the root volume, which is deleted with its instance."
+
+  validation {
+    condition     = var.root_gb >= 16 && var.root_gb <= 65536 && var.root_gb % 1 == 0
+    error_message = "root_gb must be a whole number from 16 to 65536 GiB."
+  }
+}
+
+variable "root_throughput" {
+  type        = number
+  default     = null
+  description = "The root volume's throughput in MiB/s. It gets the operations that this needs."
 }
 
 variable "member_ports" {

@@ -52,3 +52,8 @@ output "hosts_security_group" {
   description = "That of the members."
   value       = module.cluster.hosts_security_group
 }
+
+output "image_command" {
+  description = "With image_rollout = \"root-volume\": the command that gives the running hosts the image."
+  value       = module.cluster.image_command
+}

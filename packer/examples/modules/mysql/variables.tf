@@ -5,6 +5,11 @@ variable "network" { type = any }
 variable "image" { type = string }
 variable "instance_type" { type = string }
 
+variable "image_rollout" {
+  type    = string
+  default = "refresh"
+}
+
 variable "ssh" {
   type    = bool
   default = true
@@ -41,6 +46,18 @@ variable "data_max_gb" {
   type        = number
   default     = null
   description = "The size up to which a data volume grows as it fills, in GiB. Without it, none grows."
+}
+
+variable "data_throughput" {
+  type        = number
+  default     = null
+  description = "The throughput of each host's data volume: 125 to 2000 MiB/s, and at most a quarter of data_iops. Without it, 125."
+}
+
+variable "data_iops" {
+  type        = number
+  default     = null
+  description = "The operations a second of each host's data volume: 3000 to 80000, and at most 500 for each GiB. Without it, 3000."
 }
 
 variable "routers" {
