@@ -118,7 +118,7 @@ const controlsOf = (
   board: StatusBoard,
   wakeups: Wakeups,
   guard: Guard,
-  notices: Notices,
+  { notices, disk }: { readonly notices: Notices; readonly disk: () => DiskWatch },
 ): Control & { readonly switchover: Switchover } => {
   const { clock, log, agent, service, roles, state, version } = deps;
   const control = controlOf({ clock, board, wakeups, agent, state, version });
@@ -145,6 +145,7 @@ const controlsOf = (
     const ordered = switchover.order();
     return {
       lease: guard.view,
+      diskBytesPerSecond: disk().bytesPerSecond,
       ...(notices.current && { notice: notices.current }),
       ...(failedSwitchover === undefined ? {} : { failedSwitchover }),
       ...(inquirer.current === undefined ? {} : { inquiry: inquirer.current }),
@@ -235,7 +236,7 @@ export const runDaemon = async (deps: DaemonDeps, signal: AbortSignal): Promise<
   const imageCheck = new ImageCheck(join(paths.runtime, imageCheckFile), log);
   const image = () => imageCheck.read();
   const notices = new Notices({ ...deps, wakeups });
-  const controls = controlsOf(deps, board, wakeups, guard, notices);
+  const controls = controlsOf(deps, board, wakeups, guard, { notices, disk: () => disk });
   const requester = new SwitchoverRequester({ clock, log, switchover: controls.switchover });
   const upgrade = new Upgrade({ ...deps, wakeups, cycle: controls.cycle, requester });
   const disk: DiskWatch = new DiskWatch({ ...deps, wakeups, requester });

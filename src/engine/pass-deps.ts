@@ -51,7 +51,15 @@ export interface Engine {
 /** Facts that only a daemon has: its server's lease, its host's notice, and operators' requests. */
 export type OwnFacts = Pick<
   Facts,
-  'lease' | 'failedSwitchover' | 'switchover' | 'inquiry' | 'promotion' | 'rebuild' | 'dataBytes' | 'notice'
+  | 'lease'
+  | 'failedSwitchover'
+  | 'switchover'
+  | 'inquiry'
+  | 'promotion'
+  | 'rebuild'
+  | 'dataBytes'
+  | 'diskBytesPerSecond'
+  | 'notice'
 >;
 
 export interface PassDeps {

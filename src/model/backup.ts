@@ -39,7 +39,7 @@ export interface BackupSettings {
   readonly acceptsUnencrypted?: boolean;
   /** The backup that a new cluster without data starts from, as `parseBegin` reads it. Absent: it starts empty. */
   readonly begin?: string;
-  /** A directory with room for all data, for MySQL's temporary copy and for scheduled test restores. Default: /var/tmp. */
+  /** A directory with room for all data, or `dataVolume`, for MySQL's temporary copy and for scheduled test restores. Default: /var/tmp. */
   readonly scratch?: string;
   readonly server: {
     readonly socket: string;

@@ -90,6 +90,8 @@ export interface Facts {
   readonly rebuild?: RebuildOrder;
   /** The size of a copy of this host's data. The daemon measures it from time to time. */
   readonly dataBytes?: number;
+  /** What the disk of this host's data has lately read and written. The daemon measures it. */
+  readonly diskBytesPerSecond?: number | undefined;
   /** The outstanding ticket that this agent gave as the coordinator of restarts. */
   readonly ticket?: RestartTicket;
   /** The wants are only read, for the cost of a change. New settings then count as accepted by their server. */

@@ -56,8 +56,11 @@ export interface OverviewMember {
 const workingBytesPerSecond = 256 * 1024;
 
 /** Whether its disk shows that a copy, a restore, a crash recovery or a shutdown advances. */
-export const isDiskWorking = ({ diskBytesPerSecond = 0 }: OverviewMember): boolean =>
-  diskBytesPerSecond >= workingBytesPerSecond;
+export const isDiskWorking = ({
+  diskBytesPerSecond = 0,
+}: {
+  readonly diskBytesPerSecond?: number | undefined;
+}): boolean => diskBytesPerSecond >= workingBytesPerSecond;
 
 /** A service of this host that needs no cluster. */
 export interface OverviewService {

@@ -31,10 +31,18 @@ export interface ArchiveWant extends Archive {
   readonly because: string;
 }
 
+/** Data that may outlast the root volume, and with it the user's id. `sample`: an entry of the directory that the user always owns. */
+export interface OwnedData {
+  readonly directory: string;
+  readonly sample: string;
+}
+
 export interface UserWant {
   readonly kind: 'user';
   readonly name: string;
   readonly home: string;
+  /** If such data has another owner, it is given to this user before a server starts on it. */
+  readonly owns?: readonly OwnedData[];
   readonly because: string;
 }
 

@@ -38,7 +38,7 @@ export const mysqlBackups = (options: BackupOptions): Backups => ({
       backupsText(report, Date.now(), style),
     ),
 
-  async verify({ isDue, scratch = '/var/tmp', ...request }) {
+  async verify({ isDue, scratch, ...request }) {
     const remedy = 'name a directory with more room: --scratch DIR';
     const report = await whileWorking('verification', options, async (work) =>
       isDue

@@ -2,6 +2,7 @@
 
 import { showSize } from '../../lib/quantity.ts';
 import { type Exit, OperatorError } from '../../model/errors.ts';
+import { dataVolume } from '../../model/scratch.ts';
 import { UsageError } from '../../model/usage-error.ts';
 import { type Command, type CommandContext, flag, optionFlag, optionText, valued } from '../command.ts';
 import { isDirectory } from '../paths.ts';
@@ -67,7 +68,7 @@ const verify = async (ctx: CommandContext): Promise<Exit> => {
   const isDue = optionFlag(ctx.options, 'due');
   if (isDue && (id !== undefined || scratch !== undefined))
     throw new UsageError('--due follows the configuration: leave out the ID and --scratch');
-  if (scratch !== undefined && !isDirectory(scratch))
+  if (scratch !== undefined && scratch !== dataVolume && !isDirectory(scratch))
     throw new OperatorError(
       'unavailable',
       `--scratch ${scratch}: there is no such directory`,
@@ -138,7 +139,11 @@ export const command: Command = {
     valued('key-file', 'FILE', 'with open: a file that holds the value of "backup-encryption"'),
     valued('service', 'NAME', 'the service, if several have backups'),
     flag('logs', 'with verify: also replay the archived logs that follow the backup'),
-    valued('scratch', 'DIR', 'with verify: a directory with room for all data; default /var/tmp'),
+    valued(
+      'scratch',
+      'DIR',
+      'with verify: a directory with room for all data, or data-volume; default backup.scratch',
+    ),
   ],
   reach: ({ args: [action], options }) => {
     if (action === 'open' || options['due']) return { effect: 'works' };

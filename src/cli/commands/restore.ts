@@ -73,7 +73,7 @@ export const command: Command = {
     valued('into', 'DIR', 'the directory to create, on a disk with room for all data'),
     flag('join', 'used by the agent: fetch the backup that a new member starts from'),
     flag('replace', 'with --table: replace the current table, which is kept under another name; needs --yes'),
-    valued('scratch', 'DIR', 'with --table: a directory with room for all data'),
+    valued('scratch', 'DIR', 'with --table: a directory with room for all data, or data-volume'),
     valued('service', 'NAME', 'the service, if several have backups'),
     repeated('table', 'NAME', 'load this table, such as shop.orders, into the live cluster; may be repeated'),
     toOption,

@@ -154,7 +154,7 @@ export const command: Command = {
       'a series or a release, such as 11.8; default the newest release of the installed series',
     ),
     flag('check', 'rehearse on a restored backup, and name what would break; exits 1 if something would'),
-    valued('scratch', 'DIR', 'with --check: a directory with room for all data'),
+    valued('scratch', 'DIR', 'with --check: a directory with room for all data, or data-volume'),
     valued('service', 'NAME', 'with --check: the service, if several have backups'),
     flag('yes', 'start, or go on watching'),
     flag('finish', 'upgrade the old primary too, which ends the way back'),

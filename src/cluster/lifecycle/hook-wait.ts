@@ -6,7 +6,7 @@ import { showDuration } from '../../lib/quantity.ts';
 import type { Facts } from '../../model/facts.ts';
 import { field } from '../../model/fields.ts';
 import type { Identity } from '../../model/membership.ts';
-import { declareNote } from '../../model/note.ts';
+import { declareNote, type NoteOf } from '../../model/note.ts';
 import type { DesiredStage, Want } from '../../model/want.ts';
 
 /** What must happen before the hook can be completed. */
@@ -14,6 +14,10 @@ export interface HookCondition {
   readonly until: string;
   readonly for: readonly string[];
   readonly because: string;
+  /** A copy that this waits for is moving data now. */
+  readonly advances?: boolean | undefined;
+  /** How much such a copy has left, in any unit. It advances while this falls. */
+  readonly left?: number | undefined;
 }
 
 export interface HookWait {
@@ -23,7 +27,7 @@ export interface HookWait {
   /** Why the group waits, or why it no longer needs to. */
   readonly because: string;
   readonly open?: HookCondition | undefined;
-  /** How long the group is asked to wait at most, ms. */
+  /** How long the group is asked to wait, ms. Beyond that it is asked only while a copy advances, until AWS's own limit. */
   readonly patienceMs: number;
 }
 
@@ -31,6 +35,8 @@ export interface HookWait {
 export const heartbeatMs = 5 * 60_000;
 /** Well above a hook's longest timeout (2 h), ms. After this long without a heartbeat, a wait counts as a new one. */
 const longestMs = 3 * 3_600_000;
+/** A copy that has not advanced for this long stands still, ms. */
+const stillMs = 3_600_000;
 /** A reading requested within this time after the hook was completed may still show the host waiting, ms. */
 export const releasedMs = 60_000;
 
@@ -39,14 +45,16 @@ export const hookNote = declareNote('agent.hook', 'The lifecycle hook that holds
   since: field.number('when the wait began, Unix ms'),
   prolonged: field.number('when the last heartbeat was sent, Unix ms'),
   released: field.number('when it was completed, Unix ms'),
+  advanced: field.number('when a copy that it waits for was last seen to advance, Unix ms'),
+  left: field.number('how much that copy had left at the last heartbeat'),
 });
 
 /** When the wait on this hook began, and when the last heartbeat was sent; ms since the Unix epoch. */
 const notedOf = ({ at, state }: Pick<Facts, 'at' | 'state'>, hook: string) => {
-  const { hook: noted, since, prolonged } = hookNote().read(state);
+  const { hook: noted, since, prolonged, advanced, left } = hookNote().read(state);
   if (noted !== hook || since === undefined || prolonged === undefined) return undefined;
   const isOurs = since <= prolonged && prolonged <= at.wall && at.wall - prolonged <= longestMs;
-  return isOurs ? { since, prolonged } : undefined;
+  return isOurs ? { since, prolonged, advanced, left } : undefined;
 };
 
 /** When the hook was last completed, ms since the Unix epoch; undefined if that was not recently. */
@@ -84,7 +92,7 @@ const notedCall = (
   kind: 'cloud.prolong' | 'cloud.release',
   { stage, hook, because }: HookWait,
   place: Place,
-  times: { readonly since?: number; readonly prolonged?: number; readonly released?: number },
+  times: Partial<Omit<NoteOf<typeof hookNote>, 'hook'>>,
 ): readonly Want[] => [
   { kind: 'do', step: { id: `${stage}/${kind}/${hook}`, kind, ...place, hook, because } },
   {
@@ -102,7 +110,7 @@ const notedCall = (
 
 const waiting = (
   wait: HookWait,
-  { until, for: whom, because }: HookCondition,
+  { until, for: whom, because, advances, left }: HookCondition,
   place: Place,
   facts: Pick<Facts, 'at' | 'state'>,
 ): readonly Want[] => {
@@ -110,10 +118,12 @@ const waiting = (
   const noted = notedOf(facts, wait.hook);
   const since = noted?.since ?? now;
   const released = releasedAt(facts, wait.hook);
-  const times = { since, prolonged: now, ...(released === undefined ? {} : { released }) };
-  const isOver = now - since >= wait.patienceMs;
+  const hasLess = left !== undefined && left < (noted?.left ?? left);
+  const advanced = advances || hasLess ? now : noted?.advanced;
+  const times = { since, prolonged: now, released, advanced, left: left ?? noted?.left };
+  const isOver = now - since >= wait.patienceMs && now - (advanced ?? since) >= stillMs;
   const isDue = noted === undefined || now - noted.prolonged >= heartbeatMs;
-  const limit = `gave up after ${showDuration(wait.patienceMs)}, so the lifecycle hook ${wait.hook} will time out: `;
+  const limit = `gave up after ${showDuration(wait.patienceMs)} and with no copy advancing, so the lifecycle hook ${wait.hook} will time out: `;
   return [
     ...(isDue && !isOver ? notedCall('cloud.prolong', { ...wait, because }, place, times) : []),
     { kind: 'wait', scope: 'barrier', until, for: whom, because: `${isOver ? limit : ''}${because}` },

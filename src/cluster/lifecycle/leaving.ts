@@ -23,9 +23,9 @@ export const leavingBecause = (
 
 type HookFacts = Pick<Facts, 'at' | 'identity' | 'members' | 'state'>;
 
-/** The same as the longest drain by an operator. A host that cannot leave by then needs an operator. */
+/** The same as the longest drain by an operator. A host that cannot leave by then, and waits for no copy, needs an operator. */
 const leavingPatienceMs = 4 * 3_600_000;
-/** A copy of much data takes hours. */
+/** A new host may have to wait for an operator before its copy can begin. */
 const launchPatienceMs = 24 * 3_600_000;
 
 /**

@@ -87,6 +87,10 @@ export class DiskWatch {
     this.#commits = new CommitWatch(deps.clock, deps.service.sql);
   }
 
+  get bytesPerSecond(): number | undefined {
+    return this.#throughput.bytesPerSecond;
+  }
+
   /** Why this server's commits hang; undefined if they do not, or if it is not the primary. */
   get hang(): string | undefined {
     const isResigned = this.#resigned() !== undefined;

@@ -3,7 +3,7 @@
  * space is ordered until the last has reached the file system.
  */
 import type { Clock } from '../../host/clock/port.ts';
-import type { FileSystems } from '../../host/volumes/port.ts';
+import type { FileSystems, Usage } from '../../host/volumes/port.ts';
 import { messageOf } from '../../lib/message.ts';
 import type { CallContext } from '../../model/call.ts';
 import { OperatorError, ProviderError } from '../../model/errors.ts';
@@ -26,7 +26,12 @@ export interface GrowthInput {
   /** The most that another member has at this path. A new host needs that much before it can copy the data. */
   readonly peerBytes: number;
   readonly paused: boolean;
+  /** A temporary copy of the data lies on the volume, or did a moment ago. */
+  readonly hasScratch?: boolean;
 }
+
+/** A temporary copy is ended and removed at four fifths. If it is still there at this share, the server needs the room anyway. */
+const beyondScratch = 0.9;
 
 const retryMs = 60_000;
 const callMs = 20_000;
@@ -67,7 +72,7 @@ export class VolumeGrowth {
     const { clock, log, fileSystems } = this.#deps;
     const { path } = this.#config;
     try {
-      this.#usedBytes = (await fileSystems.usage(path)).usedBytes;
+      await this.#measure(input);
       const disk = await fileSystems.disk(path);
       const key = `${disk.name} ${disk.bytes}`;
       if (input.paused || (key === this.#seen && clock.now().mono < this.#notBefore)) return;
@@ -84,7 +89,15 @@ export class VolumeGrowth {
     }
   }
 
-  async #grow({ self, peerBytes }: GrowthInput, disk: Disk, ctx: CallContext): Promise<void> {
+  /** A temporary copy is no reason to grow, here or on another host, so the last measure without one stands. */
+  async #measure({ hasScratch }: GrowthInput): Promise<Usage> {
+    const { usedBytes, capacityBytes } = await this.#deps.fileSystems.usage(this.#config.path);
+    if (!hasScratch || usedBytes >= capacityBytes * beyondScratch) this.#usedBytes = usedBytes;
+    return { usedBytes: this.#usedBytes, capacityBytes };
+  }
+
+  async #grow(input: GrowthInput, disk: Disk, ctx: CallContext): Promise<void> {
+    const { self, peerBytes } = input;
     const { fileSystems, cloud } = this.#deps;
     const { path } = this.#config;
     const isUntested = this.#extended === '' || this.#obstacle !== undefined;
@@ -92,7 +105,7 @@ export class VolumeGrowth {
       await fileSystems.extend(path, disk, { ...ctx, deadlineMs: extendMs });
       this.#extended = this.#seen;
     }
-    const { usedBytes, capacityBytes } = await fileSystems.usage(path);
+    const { usedBytes, capacityBytes } = await this.#measure(input);
     const share = Math.max(usedBytes, peerBytes) / capacityBytes;
     if (share < fullShare && !isUntested) return;
     const volume = await cloud.find(self, disk, ctx);

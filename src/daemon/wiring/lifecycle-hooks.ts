@@ -3,7 +3,7 @@
 import type { HookCondition } from '../../cluster/lifecycle/hook-wait.ts';
 import { launchStages, leavingStages } from '../../cluster/lifecycle/leaving.ts';
 import { type BoundService, hasLeader } from '../../engine/profile/bind.ts';
-import { healthCondition, launchCondition } from '../../failover/members/launched.ts';
+import { healthCondition, isCopyAdvancing, launchCondition } from '../../failover/members/launched.ts';
 import { terminationCondition } from '../../failover/members/leaving.ts';
 import { serverReport } from '../../failover/role/server-report.ts';
 import type { AgentConfig } from '../../model/config.ts';
@@ -22,6 +22,7 @@ const undrained = (services: readonly BoundService[], facts: Facts): HookConditi
     until: 'no other host needs the data on this host',
     for: needed,
     because: `${needed.join(', ')} must be drained first`,
+    left: services.map((s) => s.leftToDrain?.(facts)).find((left) => left !== undefined),
   };
 };
 
@@ -44,14 +45,13 @@ export const awaitedStages = (
       : healthCondition(own);
     return ofHost ?? services.flatMap((s) => s.launchCondition?.(facts) ?? [])[0];
   };
+  const left = (): HookCondition | undefined =>
+    undrained(services, facts) ??
+    (votes && self !== undefined ? terminationCondition(facts, self) : undefined);
+  const withProgress = (open: HookCondition | undefined) =>
+    open && { ...open, advances: isCopyAdvancing(facts) };
   return [
-    ...leavingStages(
-      config.cluster,
-      facts,
-      () =>
-        undrained(services, facts) ??
-        (votes && self !== undefined ? terminationCondition(facts, self) : undefined),
-    ),
-    ...launchStages(config.cluster, facts, launched),
+    ...leavingStages(config.cluster, facts, () => withProgress(left())),
+    ...launchStages(config.cluster, facts, () => withProgress(launched())),
   ];
 };

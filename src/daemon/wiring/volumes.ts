@@ -3,6 +3,7 @@ import { linuxFileSystems } from '../../host/volumes/linux.ts';
 import type { Log } from '../../model/log.ts';
 import { ebs } from '../../providers/volumes/ebs.ts';
 import { VolumeGrowth } from '../volumes/growth.ts';
+import { ScratchSweep } from '../volumes/scratch-sweep.ts';
 import { VolumeWatch } from '../volumes/watch.ts';
 import type { Opened } from './open.ts';
 
@@ -11,5 +12,12 @@ export const volumeWatchOf = (
   log: Log,
 ): VolumeWatch => {
   const deps = { clock, log, fileSystems: linuxFileSystems(processes), cloud: ebs(aws) };
-  return new VolumeWatch({ clock, agent, state, growthOf: (volume) => new VolumeGrowth(deps, volume) });
+  const sweep = new ScratchSweep(processes, log);
+  return new VolumeWatch({
+    clock,
+    agent,
+    state,
+    sweep,
+    growthOf: (volume) => new VolumeGrowth(deps, volume),
+  });
 };

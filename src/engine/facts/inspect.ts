@@ -40,6 +40,7 @@ const readFiles = async (wants: readonly Want[], files: Files): Promise<Readonly
     ...markers,
     ...pick(wants, 'file').map((want) => want.path),
     ...pick(wants, 'directory').map((want) => want.path),
+    ...pick(wants, 'user').flatMap(({ owns = [] }) => owns.map((data) => `${data.directory}/${data.sample}`)),
     ...pick(wants, 'absent').map((want) => want.path),
     ...pick(wants, 'unit').flatMap((want) => want.reads),
   ]);

@@ -114,6 +114,8 @@ export interface BoundService {
   readonly drains: boolean;
   /** Whether no other host needs this host's data any more. */
   isDrained(facts: Facts): boolean;
+  /** How much they have yet to copy. */
+  leftToDrain?(facts: Facts): number | undefined;
   /** What the launch hook waits for besides this host's health. */
   launchCondition?(facts: Facts): HookCondition | undefined;
   /** Whether the server may reach the instance metadata; undefined without a server, or while that is not known. */
@@ -179,6 +181,7 @@ const bindOperations = <Options, Observed>(
     mainUnit: (facts) => profile.mainUnit?.(at(facts), own(facts)),
     arbiter: (facts) => profile.arbiter?.viewCluster(at(facts), facts, own(facts)),
     isDrained: (facts) => profile.data?.isDrained?.(at(facts), facts, own(facts)) ?? true,
+    leftToDrain: (facts) => profile.data?.leftToDrain?.(at(facts), facts, own(facts)),
     launchCondition: (facts) => profile.data?.launchCondition?.(at(facts), facts, own(facts)),
     recovers: (facts) => profile.data?.recovers?.(at(facts), facts, own(facts)),
     switchOver: (facts, plan, ports, ctx) => profile.arbiter?.switchOver(at(facts), facts, plan, ports, ctx),

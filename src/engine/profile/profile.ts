@@ -227,6 +227,8 @@ export interface DataOperations<Options, Observed> {
    * that cannot be read, the host counts as needed.
    */
   readonly isDrained?: PureOperation<Options, Observed, boolean>;
+  /** How much the other hosts have yet to copy before that, in any unit; undefined if it is not known. */
+  readonly leftToDrain?: PureOperation<Options, Observed, number | undefined>;
   /** What must happen before a new host goes into service, which lets an instance refresh take the next one. */
   readonly launchCondition?: PureOperation<Options, Observed, HookCondition | undefined>;
 }

@@ -11,10 +11,12 @@ import { raftReport } from '../../cluster/reports/raft.ts';
 import { addressOf, newestVoters } from '../../cluster/voters/listed.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import type { Facts } from '../../model/facts.ts';
+import { isDiskWorking } from '../../model/overview.ts';
 import type { PeerStatus } from '../../model/peer.ts';
 import { peerStatus } from '../../model/peer.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { ClaimEntry, VotersEntry } from '../../model/roles.ts';
+import { diskReport } from '../disk/report.ts';
 import { serverIn } from '../role/server-report.ts';
 import { successorLagSeconds } from '../role/voters.ts';
 
@@ -86,6 +88,29 @@ export const launchCondition = (
       "a voter's place is free, or will be soon, and the next host may leave as soon as this one is in service",
   };
 };
+
+/** Whether a server is being copied, restored or caught up, by the work of its disk. A primary's disk works for its clients. */
+const isFilling = (services: PeerStatus['services'], diskBytesPerSecond: number | undefined): boolean => {
+  const { readOnly, lagSeconds = 0 } = serverIn(services);
+  const lacksData = readOnly === undefined || (readOnly && lagSeconds > successorLagSeconds);
+  return lacksData && isDiskWorking({ diskBytesPerSecond });
+};
+
+/**
+ * Whether data is flowing into any server of the cluster. A leaving host waits for its replacement's copy. A new host waits for its
+ * own, for the restore of the first primary, or for a donor that serves another.
+ */
+export const isCopyAdvancing = ({
+  published = {},
+  diskBytesPerSecond,
+  peers,
+}: Pick<Facts, 'published' | 'diskBytesPerSecond' | 'peers'>): boolean =>
+  isFilling(published, diskBytesPerSecond) ||
+  peers.some(({ status }) =>
+    diskReport
+      .ofEach(status?.services)
+      .some((disk) => isFilling(status?.services ?? {}, disk.diskBytesPerSecond)),
+  );
 
 /** Waits until everything on the host is healthy. Applies to voters, and to hosts whose services have no primary. */
 export const healthCondition = ({ governor }: Pick<PeerStatus, 'governor'>): HookCondition | undefined =>

@@ -1,8 +1,10 @@
 /** The `backup` options that mean the same for every database. */
+
 import { parsed } from '../../config/values.ts';
 import { pausesOf } from '../../lib/cron.ts';
 import { parseDuration } from '../../lib/quantity.ts';
 import type { Retention, Schedule } from '../../model/backup.ts';
+import { dataVolume } from '../../model/scratch.ts';
 
 export const hour = 3_600_000;
 export const day = 24 * hour;
@@ -30,7 +32,7 @@ export const described = {
   },
   logs: { wanted: 'a duration from 1m to 1h', example: '1m' },
   verify: { wanted: 'a duration of at least 1d, such as 7d', example: '7d' },
-  scratch: { wanted: 'the absolute path of a directory', example: '/placeholder' },
+  scratch: { wanted: `the absolute path of a directory, or ${dataVolume}`, example: '/placeholder' },
   at: { wanted: 'a time of day in UTC, such as "02:30"', example: '02:30' },
   begin: {
     wanted: 'latest or the id of a backup, optionally followed by "alone" or "to 2026-12-24 08:15:00"',
@@ -60,6 +62,9 @@ export const archiveInterval = (value: string): number | undefined => {
 
 export const plainPath = (value: string): string | undefined =>
   /^\/[\w.@/-]*[\w.@-]$/.test(value) ? value : undefined;
+
+export const scratchPlace = (value: string): string | undefined =>
+  value === dataVolume ? value : plainPath(value);
 
 export const isBelow = (path: string, top: string): boolean => `${path}/`.startsWith(`${top}/`);
 

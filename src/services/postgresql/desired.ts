@@ -78,7 +78,13 @@ export const groundWants = (input: Input, { hasSocketFolder }: Disk): readonly W
   const { settings, socket, folder, own, as } = placesOf(input);
   const asRoot: readonly Want[] = [
     { kind: 'absent', path: noClusterPath(service), because: 'the installation is over' },
-    { kind: 'user', name: account, home: folder, because: 'the server runs as this user' },
+    {
+      kind: 'user',
+      name: account,
+      home: folder,
+      owns: [{ directory: folder, sample: 'data' }],
+      because: 'the server runs as this user',
+    },
   ];
   const sockets: Want = {
     kind: 'directory',

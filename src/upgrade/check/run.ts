@@ -1,6 +1,6 @@
 /** `agent upgrade --check`: rehearses an upgrade on a restored backup, beside the live server. */
 import { randomBytes } from 'node:crypto';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import type { BackupOptions } from '../../backup/backups.ts';
 import { binlogCatalog } from '../../backup/mysql/binlogs/catalog.ts';
 import { replayLogs } from '../../backup/mysql/binlogs/replay.ts';
@@ -11,12 +11,13 @@ import { removeVerifyLeftovers, withRestored } from '../../backup/mysql/full/ver
 import { type RestoreContext, withChosenBackup } from '../../backup/mysql/jobs/restore.ts';
 import { checkTables } from '../../backup/mysql/servers/check-tables.ts';
 import { shutDown } from '../../backup/mysql/servers/upgrade.ts';
-import { leftoversIn, makeDirectoryFor } from '../../backup/runner/scratch.ts';
+import { leftoversIn, makeDirectoryFor, withScratch } from '../../backup/runner/scratch.ts';
 import { openAgent } from '../../daemon/wiring/open.ts';
 import { mkdir, rm } from '../../host/files/guarded.ts';
 import { runChild } from '../../host/processes/child.ts';
 import { succeeded } from '../../host/processes/failed.ts';
 import { OperatorError } from '../../model/errors.ts';
+import { dataVolume } from '../../model/scratch.ts';
 import { checkVersion, offeredRelease, type ServerRelease } from '../packages.ts';
 import { type Asked, askedAt } from './ask.ts';
 import { inspect } from './inspect.ts';
@@ -144,13 +145,21 @@ const rehearse = async (
   options: CheckOptions,
   restore: RestoreOptions,
   own: RestoreContext,
+  room: Room,
 ): Promise<CheckReport> => {
   const { signal, doing } = options;
   const { manifest, like } = restore;
   const { sql, host, cluster, steps } = own;
-  const scratch = resolve(options.scratch ?? own.settings.scratch ?? '/var/tmp');
-  const remedy = 'name a directory with more room: --scratch DIR';
-  const place = { ...restore, sql, cluster, host, scratch, remedy, by: 'person' } as const;
+  const { directory: scratch, remedy, volume } = room;
+  const place = {
+    ...restore,
+    sql,
+    cluster,
+    host,
+    scratch: volume === undefined ? scratch : dataVolume,
+    remedy,
+    by: 'person',
+  } as const;
   const name = `hostkeel-check-${markOf(host)}-`;
   await removeVerifyLeftovers(scratch, place);
   const removeLeftovers = async (parent: string): Promise<void> => {
@@ -159,7 +168,7 @@ const rehearse = async (
   };
   await removeLeftovers(scratch);
   const dataBytes = steps.reduce((sum, { log }) => sum + log.dataBytes, manifest.dataBytes + programBytes);
-  await checkRoom({ id: manifest.id, dataBytes }, { directory: scratch, remedy });
+  await checkRoom({ id: manifest.id, dataBytes }, room);
   const parent = await placeForPrograms(scratch);
   await removeLeftovers(parent);
   const top = join(parent, `${name}${randomBytes(3).toString('hex')}`);
@@ -200,5 +209,10 @@ const rehearse = async (
 export const checkUpgrade = async (options: CheckOptions): Promise<CheckReport> => {
   checkVersion(options.to);
   const newest = { ...options, id: undefined, to: 'latest' } as const;
-  return (await withChosenBackup(newest, (restore, own) => rehearse(options, restore, own)))[1];
+  const remedy = 'name a directory with more room: --scratch DIR';
+  const check = (restore: RestoreOptions, own: RestoreContext) =>
+    withScratch({ scratch: options.scratch ?? own.settings.scratch, volume: restore.like, remedy }, (room) =>
+      rehearse(options, restore, own, room),
+    );
+  return (await withChosenBackup(newest, check))[1];
 };

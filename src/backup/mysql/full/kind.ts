@@ -34,9 +34,14 @@ export interface ReadInput {
   readonly scratch: string;
   /**
    * For a server kind that needs a full local copy of the data. `top`: where it may be made. `mark`: this host's mark there.
-   * `note`: the file that records the place, for cleaning up leftovers.
+   * `note`: the file that records the place, for cleaning up leftovers. `volume`: as in `Room`.
    */
-  readonly copy: { readonly top: string; readonly mark: string; readonly note: string };
+  readonly copy: {
+    readonly top: string;
+    readonly mark: string;
+    readonly note: string;
+    readonly volume?: string | undefined;
+  };
   readonly isEncrypted?: boolean;
   readonly zstd: Zstd;
   readonly signal: AbortSignal;

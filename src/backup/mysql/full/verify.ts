@@ -5,15 +5,17 @@ import { rm } from '../../../host/files/guarded.ts';
 import { atEntry } from '../../../host/files/links.ts';
 import type { Sql } from '../../../host/sql/port.ts';
 import { OperatorError } from '../../../model/errors.ts';
-import { leftoversIn } from '../../runner/scratch.ts';
+import { dataVolume } from '../../../model/scratch.ts';
+import { leftoversIn, withScratch } from '../../runner/scratch.ts';
+import { abortIfDiskFills } from '../../store/room.ts';
 import { checkTables, countTables } from '../servers/check-tables.ts';
 import { causeOf } from '../servers/own-server.ts';
 import { type Host, markOf } from './id.ts';
 import { kindOf, named, type RestoreOptions, restoreInto, sizeOf } from './restore.ts';
-import { abortIfDiskFills, checkRoom, type Room } from './room.ts';
+import { checkRoom, type Room } from './room.ts';
 
 export interface VerifyOptions extends RestoreOptions {
-  /** Where a temporary directory for the restored data is made. */
+  /** Where a temporary directory for the restored data is made: a directory, or `dataVolume`. */
   readonly scratch: string;
   /** Tells the operator how to choose another directory. */
   readonly remedy: string;
@@ -34,6 +36,7 @@ const prefixOf = ({ host, by }: Whose): string =>
  * other hosts or of the other kind may be.
  */
 export const removeVerifyLeftovers = async (scratch: string, whose: Whose): Promise<void> => {
+  if (scratch === dataVolume) return;
   for (const path of await leftoversIn(scratch, prefixOf(whose), whose.like))
     await rm(path, { recursive: true, force: true });
 };
@@ -80,24 +83,23 @@ export const withRestored = async <T>(
   options: VerifyOptions,
   use: (directory: string, room: Room, signal: AbortSignal) => Promise<T>,
 ): Promise<T> => {
-  const { manifest, scratch, remedy, signal } = options;
+  const { manifest, scratch, like, remedy, signal } = options;
   await removeVerifyLeftovers(scratch, options);
-  const room = { directory: scratch, remedy };
-  await checkRoom({ id: manifest.id, dataBytes: sizeOf(options) }, room);
-  const directory = join(
-    scratch,
-    basename(await atEntry(join(scratch, prefixOf(options)), (pinned) => mkdtemp(pinned))),
-  );
-  try {
-    return await named(manifest, signal, () =>
-      abortIfDiskFills(room, signal, async (spared) => {
-        await restoreInto(directory, room, { ...options, signal: spared });
-        return use(directory, room, spared);
-      }),
-    );
-  } finally {
-    await rm(directory, { recursive: true, force: true });
-  }
+  return withScratch({ scratch, volume: like, remedy }, async (room) => {
+    await checkRoom({ id: manifest.id, dataBytes: sizeOf(options) }, room);
+    const made = await atEntry(join(room.directory, prefixOf(options)), (pinned) => mkdtemp(pinned));
+    const directory = join(room.directory, basename(made));
+    try {
+      return await named(manifest, signal, () =>
+        abortIfDiskFills(room, signal, async (spared) => {
+          await restoreInto(directory, room, { ...options, signal: spared });
+          return use(directory, room, spared);
+        }),
+      );
+    } finally {
+      await rm(directory, { recursive: true, force: true });
+    }
+  });
 };
 
 export const verifyBackup = async (options: VerifyOptions) => {

@@ -1,13 +1,17 @@
 /** Makes and lists backups for `agent backup`. This runs in a process of its own, never in the daemon. */
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { listScratch } from '../../../host/volumes/scratch.ts';
 import { counted } from '../../../lib/style.ts';
 import type { Obstacle } from '../../../model/backup.ts';
 import { copyNoteFile } from '../../../model/backup-copy.ts';
-import { ProviderError } from '../../../model/errors.ts';
+import { OperatorError, ProviderError } from '../../../model/errors.ts';
+import { dataVolume } from '../../../model/scratch.ts';
 import type { BackupOptions } from '../../backups.ts';
 import { type BackupReport, diskText } from '../../report/backup.ts';
 import { holding, takeLock } from '../../runner/job.ts';
+import { roomAt, type ScratchPlace, withScratch } from '../../runner/scratch.ts';
+import type { Room } from '../../store/room.ts';
 import { binlogCatalog } from '../binlogs/catalog.ts';
 import { readArchive, replayRouteIn } from '../binlogs/plan.ts';
 import { showPoint } from '../binlogs/point.ts';
@@ -25,12 +29,13 @@ import {
 import { markOf, newId } from '../full/id.ts';
 import { refusePlain } from '../full/key-changes.ts';
 import { serverKinds } from '../full/kinds.ts';
-import { belongsToIncarnation, type IncarnationId } from '../full/manifest.ts';
+import { belongsToIncarnation, type DialectName, type IncarnationId } from '../full/manifest.ts';
 import { findObstacles } from '../full/obstacles.ts';
 import { pruneBackups } from '../full/retention.ts';
 import { takeBackup } from '../full/take.ts';
 import { withoutTooNew } from '../full/usable.ts';
 import { watchTables } from '../servers/check-tables.ts';
+import { checkCopyRoom, copyRemedy } from '../servers/mysql/back-up.ts';
 import { hostKeyring } from '../servers/mysql/keyring.ts';
 import { readServerSettings } from '../servers/server-settings.ts';
 import {
@@ -60,6 +65,13 @@ export interface NowOptions extends BackupOptions {
 /** Allows one backup at a time on a host. */
 export const backupLock = 'backup';
 
+/** MariaDB makes no copy. It only spills what a slow target holds up, and that stays off the data volume. */
+const copyPlaceOf = ({ scratch, server }: Target['settings'], dialect: DialectName): ScratchPlace => ({
+  scratch: dialect === 'mariadb' && scratch === dataVolume ? undefined : scratch,
+  volume: server.datadir,
+  remedy: copyRemedy,
+});
+
 /** Backs up this host's server, then applies retention. The caller holds the lock. */
 export const makeBackup = async (target: Target, options: NowOptions): Promise<BackupReport> => {
   const { paths, signal, here, unencrypted, onBytes } = options;
@@ -80,31 +92,36 @@ export const makeBackup = async (target: Target, options: NowOptions): Promise<B
     await mkdir(scratch, { recursive: true, mode: 0o700 });
     const kind = serverKinds[server.dialect];
     const note = join(paths.state, copyNoteFile);
-    const copy = { top: settings.scratch ?? '/var/tmp', mark: markOf(host), note };
     const zstd = await hostZstd();
-    const reading = { sql, server: settings.server, scratch, copy, zstd, signal, onBytes };
+    const reading = { sql, server: settings.server, scratch, zstd, signal, onBytes };
     const recorded = await readServerSettings(sql, socket, ctx);
     const afterwards = await watchTables(sql, socket, signal);
-    const manifest = await takeBackup({
-      catalog,
-      afterwards,
-      source: await kind.open({ ...reading, isEncrypted: secret !== undefined }),
-      about: {
-        id: newId(host, new Date()),
-        ...incarnationId,
-        host: host.instance,
-        dialect: server.dialect,
-        serverVersion: server.version,
-        stateBefore: server.state,
-        nameCase: server.nameCase,
-        server: recorded,
-        fromWriter: server.open,
-        tool: kind.tool,
-      },
-      secret,
-      now: () => new Date(),
-      signal,
-    });
+    const take = async ({ directory: top, volume }: Room) =>
+      takeBackup({
+        catalog,
+        afterwards,
+        source: await kind.open({
+          ...reading,
+          copy: { top, volume, mark: markOf(host), note },
+          isEncrypted: secret !== undefined,
+        }),
+        about: {
+          id: newId(host, new Date()),
+          ...incarnationId,
+          host: host.instance,
+          dialect: server.dialect,
+          serverVersion: server.version,
+          stateBefore: server.state,
+          nameCase: server.nameCase,
+          server: recorded,
+          fromWriter: server.open,
+          tool: kind.tool,
+        },
+        secret,
+        now: () => new Date(),
+        signal,
+      });
+    const manifest = await withScratch(copyPlaceOf(settings, server.dialect), take);
     const { keep } = settings;
     const keeping = { host, incarnationId, keep, now: Date.now(), made: manifest.id };
     const removed = keep === undefined ? [] : await pruneBackups(catalog, keeping, signal);
@@ -129,6 +146,25 @@ export const backUpNow = async (options: NowOptions): Promise<BackupReport> => {
   });
 };
 
+/** Tells before a backup is due that the data has outgrown the room for its copy. Another job's copy will be gone by then. */
+const roomObstacles = async ({
+  sql,
+  settings,
+  ctx,
+}: Pick<Target, 'sql' | 'settings' | 'ctx'>): Promise<readonly Obstacle[]> => {
+  if (settings.scratch !== dataVolume) return [];
+  const { socket, datadir } = settings.server;
+  const { dialect } = await readSourceServer(sql, socket, ctx);
+  if (dialect === 'mariadb' || Object.values(await listScratch(datadir)).flat().length > 0) return [];
+  try {
+    await checkCopyRoom(sql, socket, roomAt(copyPlaceOf(settings, dialect)), ctx.signal);
+    return [];
+  } catch (error) {
+    if (!(error instanceof OperatorError) || error.exit !== 'unavailable') throw error;
+    return [{ prevents: 'backup', because: `no backup can be made: ${error.message}`, remedy: error.remedy }];
+  }
+};
+
 /** What a backup of this host's server would not bring back. Obstacles to a replay count only with `backup.logs`. */
 export const obstaclesHere = async ({
   sql,
@@ -137,9 +173,10 @@ export const obstaclesHere = async ({
   secret,
 }: Pick<Target, 'sql' | 'settings' | 'ctx' | 'secret'>): Promise<readonly Obstacle[]> => {
   const hasKeyring = (await hostKeyring()) !== undefined && (await secret()) !== undefined;
-  return findObstacles(sql, settings.server.socket, ctx, ({ prevents, needsKeyring }) =>
+  const found = await findObstacles(sql, settings.server.socket, ctx, ({ prevents, needsKeyring }) =>
     needsKeyring ? !hasKeyring : prevents !== 'replay' || settings.logs !== undefined,
   );
+  return [...(await roomObstacles({ sql, settings, ctx })), ...found];
 };
 
 /** For `agent doctor`: tests this host's permissions on the backup target. `found`: a summary of what is stored. */

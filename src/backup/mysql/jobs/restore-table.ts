@@ -4,8 +4,10 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf } from '../../../lib/message.ts';
 import { OperatorError, WrongHost } from '../../../model/errors.ts';
+import { defaultScratch } from '../../../model/scratch.ts';
 import type { BackupReport } from '../../report/backup.ts';
 import { planText } from '../../report/restore-plan.ts';
+import { roomAt } from '../../runner/scratch.ts';
 import { serverKinds } from '../full/kinds.ts';
 import { kindOf, type RestoreOptions } from '../full/restore.ts';
 import { withRestored } from '../full/verify.ts';
@@ -142,14 +144,15 @@ export const restoreTables = async (options: TableOptions): Promise<BackupReport
     const { manifest } = restore;
     refuseArchiveGap(manifest, own);
     const { done, finish } = replayed(to, restore, own);
-    const scratch = options.scratch ?? settings.scratch ?? '/var/tmp';
+    const scratch = options.scratch ?? settings.scratch ?? defaultScratch;
+    const remedy = 'name a directory with more room: --scratch DIR';
+    const { directory: shown } = roomAt({ scratch, volume: restore.like, remedy });
     const plan = {
-      ...(await planAhead(join(scratch, 'hostkeel-table'), { ...restore, finish }, { ...own, to })),
-      directory: scratch,
+      ...(await planAhead(join(shown, '.hostkeel-table'), { ...restore, finish }, { ...own, to })),
+      directory: shown,
     };
     for (const line of [...planText(plan, manifest), ...tableRequestText(request)]) doing(line);
     if (isDry) return { plan };
-    const remedy = 'name a directory with more room: --scratch DIR';
     const place = { ...restore, finish, sql, cluster, host, scratch, remedy, by: 'person' } as const;
     const restoredTables = await withRestored(place, async (directory, room, signal) => {
       await finish.run(directory, room);

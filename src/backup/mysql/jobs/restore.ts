@@ -5,6 +5,7 @@ import { messageOf } from '../../../lib/message.ts';
 import { showMoment } from '../../../lib/moment.ts';
 import { styled } from '../../../lib/style.ts';
 import { OperatorError } from '../../../model/errors.ts';
+import { defaultScratch } from '../../../model/scratch.ts';
 import type { BackupOptions } from '../../backups.ts';
 import { type BackupReport, rangesText, type Until } from '../../report/backup.ts';
 import { planText } from '../../report/restore-plan.ts';
@@ -122,9 +123,10 @@ export const withChosenBackup = async <T>(
   }
 };
 
-export interface VerifyRunOptions
-  extends Omit<FetchOptions, 'by'>,
-    Pick<VerifyOptions, 'scratch' | 'remedy' | 'by'> {}
+export interface VerifyRunOptions extends Omit<FetchOptions, 'by'>, Pick<VerifyOptions, 'remedy' | 'by'> {
+  /** Absent: as configured. */
+  readonly scratch: string | undefined;
+}
 
 /** Publishes to all hosts that no scheduled verification is due. A backup of another incarnation does not count. */
 const publishVerified = async (
@@ -177,7 +179,7 @@ const noteResult = async (
 };
 
 export const runVerification = async (options: VerifyRunOptions): Promise<BackupReport> => {
-  const { scratch, remedy, by, signal, doing } = options;
+  const { remedy, by, signal, doing } = options;
   const verify = async (restore: RestoreOptions, own: RestoreContext) => {
     const { sql, cluster, host } = own;
     const { done, finish } = replayed(options.to, restore, own);
@@ -187,6 +189,7 @@ export const runVerification = async (options: VerifyRunOptions): Promise<Backup
       if (by === 'timer') throw error;
       doing(`cannot publish this verification to the other hosts: ${messageOf(error)}`);
     };
+    const scratch = options.scratch ?? own.settings.scratch ?? defaultScratch;
     const verifying = verifyBackup({ ...restore, finish, sql, cluster, host, scratch, remedy, by });
     const { tables } = await verifying.catch(async (error: unknown) => {
       const result = signal.aborted ? undefined : resultOf(error, done);

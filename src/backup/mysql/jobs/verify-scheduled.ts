@@ -4,7 +4,9 @@
  */
 
 import { messageOf } from '../../../lib/message.ts';
+import { OperatorError } from '../../../model/errors.ts';
 import { unseen } from '../../../model/job-status.ts';
+import { defaultScratch } from '../../../model/scratch.ts';
 import { type VerificationJobStatus, verificationStatusFile } from '../../../model/verification-status.ts';
 import type { BackupOptions } from '../../backups.ts';
 import type { BackupReport } from '../../report/backup.ts';
@@ -95,7 +97,7 @@ export interface VerifyJobRun extends VerifyJobOptions, JobRun<VerificationJobSt
 /** Timeout of the final message to the other hosts, ms. */
 const finalStatusMs = 15_000;
 
-const scratchOf = ({ settings }: Target): string => settings.scratch ?? '/var/tmp';
+const scratchOf = ({ settings }: Target): string => settings.scratch ?? defaultScratch;
 
 /**
  * First removes what a killed run left. It is as large as the data, and may be in a directory that is no longer configured.
@@ -138,6 +140,12 @@ const backupToVerify = async (run: VerifyJobRun, candidate: BackupCandidate): Pr
 const isGone = async ({ target: { catalog }, signal }: VerifyJobRun, id: string): Promise<boolean> =>
   (await catalog.store.read(`${catalog.folder}/${id}/${manifestName}`, signal).catch(() => '')) === undefined;
 
+/** Status shows this. What a host lacks, such as room, stays so until somebody follows the remedy. */
+const causeOf = (error: unknown): string =>
+  error instanceof OperatorError && error.exit === 'unavailable'
+    ? `${error.message} (${error.remedy})`
+    : messageOf(error);
+
 const verifyNow = async (
   run: VerifyJobRun,
   candidate: BackupCandidate,
@@ -166,7 +174,7 @@ const verifyNow = async (
     // An abort is left to be noted like a kill.
     signal.throwIfAborted();
     const isLeft = await isGone(run, id);
-    const next = isLeft ? verifyPostponed(notes.now) : verifyFailed(notes.now, messageOf(error), Date.now());
+    const next = isLeft ? verifyPostponed(notes.now) : verifyFailed(notes.now, causeOf(error), Date.now());
     await notes.write(next).catch(() => undefined);
     if (isLeft) return undefined;
     throw error;

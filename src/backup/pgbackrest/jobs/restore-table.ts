@@ -1,12 +1,11 @@
 /** `agent restore --table` with pgBackRest: restores a backup beside the primary, and loads some of its tables into the live server. */
-import { dirname } from 'node:path';
 import { identifier, literal } from '../../../lib/postgresql-quote.ts';
 import { shellWord } from '../../../lib/shell.ts';
 import { OperatorError } from '../../../model/errors.ts';
 import type { TablesRequest } from '../../backups.ts';
 import type { BackupReport, RestoredTable } from '../../report/backup.ts';
 import { notPrimary } from '../members.ts';
-import { discard, needRoom, restoreWith } from '../restore.ts';
+import { restoreWith } from '../restore.ts';
 import { withDatabase } from '../rows.ts';
 import { exists, relationsOf } from '../table/definition.ts';
 import { showName, sqlName, type WantedTable, wantedTables } from '../table/names.ts';
@@ -16,7 +15,7 @@ import { archiveFirst, askServer, isPrimary, liveSocket } from '../take.ts';
 import type { End } from '../timelines.ts';
 import { ask, type Socket } from '../tool.ts';
 import { type OpenRepository, withServiceLock } from './open.ts';
-import { scratchRestore, showPlan, untilOf } from './restore.ts';
+import { showPlan, untilOf, withScratchRestore } from './restore.ts';
 
 interface Request extends Pick<TablesRequest, 'replaces' | 'doing'> {
   readonly tables: readonly WantedTable[];
@@ -113,18 +112,21 @@ export const restoreTables = async (
   await checkLive(open, request);
   return withServiceLock(open, 'restore', async () => {
     if (to !== undefined) await archiveFirst(open, doing);
-    const restore = await scratchRestore(open, wanted, 'table', wanted.scratch);
-    await discard(restore);
-    const planned = {
-      ...open.report([restore.backup]),
-      plan: await showPlan(restore, dirname(restore.directory)),
-    };
-    for (const line of requestText(request)) doing(line);
-    if (wanted.isDry) return needRoom(restore).then(() => planned);
-    const { restoredTables, reached } = await restoreWith({ ...restore, isThrowaway: true }, async (at) => ({
-      restoredTables: await loadTables(open, at, request),
-    }));
-    const [table] = restoredTables;
-    return { ...planned, restoredTables, ...(table && { table }), ...untilOf(restore.backup, to, reached) };
+    return withScratchRestore(open, wanted, { kind: 'table', scratch: wanted.scratch }, async (restore) => {
+      const planned = {
+        ...open.report([restore.backup]),
+        plan: await showPlan(restore, restore.shown),
+      };
+      for (const line of requestText(request)) doing(line);
+      if (wanted.isDry) return restore.needRoom().then(() => planned);
+      const { restoredTables, reached } = await restoreWith(
+        { ...restore, isThrowaway: true },
+        async (at) => ({
+          restoredTables: await loadTables({ ...open, signal: restore.signal }, at, request),
+        }),
+      );
+      const [table] = restoredTables;
+      return { ...planned, restoredTables, ...(table && { table }), ...untilOf(restore.backup, to, reached) };
+    });
   });
 };

@@ -7,8 +7,9 @@ import type { Doing, RestoreRequest } from '../../backups.ts';
 import type { BackupReport } from '../../report/backup.ts';
 import { planText, type RestorePlan } from '../../report/restore-plan.ts';
 import { openNotes, runJob } from '../../runner/job.ts';
+import { withScratch } from '../../runner/scratch.ts';
 import { isAccessible } from '../../runner/tool.ts';
-import { freeBytes } from '../../store/room.ts';
+import { abortIfDiskFills, freeBytes, requireRoom } from '../../store/room.ts';
 import { readRepositoryCatalog, type Stored } from '../catalog.ts';
 import { verifierAmong } from '../members.ts';
 import { discard, needRoom, type Restore, readAll, restoreWith } from '../restore.ts';
@@ -45,24 +46,47 @@ const needPlace = async (open: OpenRepository, parent: string): Promise<void> =>
   );
 };
 
-/** A restore into the scratch directory. The caller holds a lock for `kind`. */
-export const scratchRestore = async (
+export interface ScratchRestore extends Restore {
+  /** The scratch directory as the operator knows it. */
+  readonly shown: string;
+  /** Refuses unless there is room for the backup's data, or else for `bytes`. */
+  readonly needRoom: (bytes?: number) => Promise<void>;
+}
+
+/**
+ * Calls `use` with a restore into the scratch place. The caller holds a lock for `kind`. On the data volume, the restore's signal is
+ * aborted before the live server runs short.
+ */
+export const withScratchRestore = <T>(
   open: OpenRepository,
   wanted: RepositoryRestore,
-  kind: string,
-  scratch = open.repository.scratch,
-): Promise<Restore> => {
-  const route = await routeTo(open, await readRepositoryCatalog(open), wanted);
-  const directory = join(resolve(scratch), `hostkeel-${kind}-${open.service}`);
-  await needPlace(open, dirname(directory));
-  return {
-    ...open,
-    ...wanted,
-    ...route,
-    directory,
-    tablespaces: `${directory}.tablespaces`,
-    runtime: runtimeOf(open, kind),
-  };
+  {
+    kind,
+    scratch = open.repository.scratch,
+  }: { readonly kind: string; readonly scratch: string | undefined },
+  use: (restore: ScratchRestore) => Promise<T>,
+): Promise<T> => {
+  const remedy = 'name a directory with more room: backup.scratch, or --scratch DIR';
+  return withScratch({ scratch, volume: dirname(open.repository.server.datadir), remedy }, async (room) => {
+    const route = await routeTo(open, await readRepositoryCatalog(open), wanted);
+    const { id, line } = route.backup;
+    const directory = join(room.directory, `hostkeel-${kind}-${open.service}`);
+    await needPlace(open, room.directory);
+    const restore = {
+      ...open,
+      ...wanted,
+      ...route,
+      directory,
+      tablespaces: `${directory}.tablespaces`,
+      runtime: runtimeOf(open, kind),
+      shown: room.volume ?? room.directory,
+    };
+    await discard(restore);
+    if (room.volume === undefined) return use({ ...restore, needRoom: (bytes) => needRoom(restore, bytes) });
+    const need = (bytes = line.dataBytes ?? 0) => requireRoom(`backup ${id} needs`, bytes, room);
+    await need();
+    return abortIfDiskFills(room, open.signal, (signal) => use({ ...restore, signal, needRoom: need }));
+  });
 };
 
 /** `shown`: the directory that the operator knows. */
@@ -85,13 +109,17 @@ export const verifyRepositoryBackup = (
   scratch = open.repository.scratch,
 ): Promise<BackupReport | undefined> =>
   runJob(open, verifyJobOf(open), async (notes) => {
-    const restore = await scratchRestore(open, wanted, 'proof', scratch);
-    const { backup } = restore;
-    const { id } = backup;
     const status = await readVerifyNotes(open);
+    const { backup } = await routeTo(open, await readRepositoryCatalog(open), wanted);
+    const { id } = backup;
     await notes.write({ ...status, proving: { id, at: Date.now(), scratch } });
     try {
-      const { tables, reached } = await restoreWith(restore, (at) => readAll(open, at));
+      const { tables, reached } = await withScratchRestore(
+        open,
+        { ...wanted, id },
+        { kind: 'proof', scratch },
+        (restore) => restoreWith(restore, (at) => readAll(restore, at)).finally(() => discard(restore)),
+      );
       const { failed: _, ...passed } = status;
       await notes.write({ ...passed, proved: { id, at: Date.now() } });
       return { ...open.report([backup]), tables, ...untilOf(backup, wanted.to, reached) };
@@ -99,8 +127,6 @@ export const verifyRepositoryBackup = (
       const failed = { id, at: Date.now(), because: causeOf(error) };
       await notes.write(open.signal.aborted ? status : { ...status, failed });
       throw error;
-    } finally {
-      await discard(restore);
     }
   });
 

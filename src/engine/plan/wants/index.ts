@@ -5,8 +5,9 @@ import { reloadAfter } from '../unit-files.ts';
 import { planValidation } from '../validation.ts';
 import { type PlanContext, refused, type WantPlan } from '../want-plan.ts';
 import { planAbsent, planDirectory, planFile } from './file.ts';
-import { planArchive, planPackage, planUser } from './software.ts';
+import { planArchive, planPackage } from './software.ts';
 import { planUnit } from './unit.ts';
+import { planUser } from './user.ts';
 
 const belowRoot = ({ because }: Step): WantPlan =>
   refused({

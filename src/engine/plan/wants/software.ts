@@ -1,7 +1,7 @@
-/** Plans packages, archives and users. */
+/** Plans packages and archives. */
 import { isAtLeast, isVersion } from '../../../lib/version.ts';
 import { archiveMarker } from '../../../model/image.ts';
-import type { ArchiveWant, PackageWant, UserWant } from '../../../model/want.ts';
+import type { ArchiveWant, PackageWant } from '../../../model/want.ts';
 import { type PlanContext, refused, skipped, stepId, type WantPlan } from '../want-plan.ts';
 
 /**
@@ -44,13 +44,4 @@ export const planArchive = (want: ArchiveWant, { stage, current }: PlanContext):
   const because = `${there === undefined ? 'it is not there' : `it has sha256 ${there}`}; wanted: ${want.because}`;
   const id = stepId(stage.name, 'archive.unpack', path);
   return { steps: [{ id, kind: 'archive.unpack', because, url, sha256, path }] };
-};
-
-export const planUser = (want: UserWant, { stage, current }: PlanContext): WantPlan => {
-  const { name, home } = want;
-  if (current.users.has(name)) return skipped(name, 'the user exists');
-  const because = `the user does not exist; wanted: ${want.because}`;
-  return {
-    steps: [{ id: stepId(stage.name, 'user.create', name), kind: 'user.create', because, name, home }],
-  };
 };

@@ -15,7 +15,7 @@ import {
   hour,
   isBelow,
   keepOption,
-  plainPath,
+  scratchPlace,
   text,
   verifyInterval,
 } from '../../common/backup-options.ts';
@@ -79,9 +79,9 @@ export const backupSchema = z
       {
         ...described.scratch,
         description:
-          'a directory on a disk of this host with room for all data: verify restores it there, and MySQL copies it there before it is stored; absent: /var/tmp',
+          'a directory on a disk of this host with room for all data, or data-volume: verify restores it there, and MySQL copies it there before it is stored; absent: /var/tmp',
       },
-      text(plainPath),
+      text(scratchPlace),
     ).optional(),
     begin: parsed(
       'text',
@@ -141,7 +141,9 @@ const closedToServers = [
 const scratchProblems = (scratch: string | undefined, datadir: string): readonly string[] => {
   if (scratch === undefined) return [];
   if (isBelow(scratch, datadir))
-    return [`backup.scratch: ${datadir} is the data directory: name a directory outside of it`];
+    return [
+      `backup.scratch: ${datadir} is the data directory: name a directory outside of it, or data-volume`,
+    ];
   const closed = closedToServers.find((top) => isBelow(scratch, top));
   return closed === undefined
     ? []

@@ -181,7 +181,13 @@ const setUp = (
     ...beforePackage(observed, input.options.datadir),
     serverPackage(dialect, input.options),
     ...packageWants(packagesOf(input.options).also ?? [], 'the option packages names it'),
-    { kind: 'user', name: 'mysql', home: '/nonexistent', because: 'the server runs as this user' },
+    {
+      kind: 'user',
+      name: 'mysql',
+      home: '/nonexistent',
+      owns: [{ directory: input.options.datadir, sample: 'mysql' }],
+      because: 'the server runs as this user',
+    },
     ...certificateWants(tlsStateOf(input, facts, observed)?.plan),
   ];
 };

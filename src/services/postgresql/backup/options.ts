@@ -12,6 +12,7 @@ import {
   isBelow,
   keepOption,
   plainPath,
+  scratchPlace,
   text,
   verifyOption,
 } from '../../common/backup-options.ts';
@@ -78,7 +79,14 @@ export const backupSchema = z.strictObject({
   ).prefault('1m'),
   keep: keepOption,
   verify: verifyOption,
-  scratch: path('a directory with room for all data, where verify restores it').prefault('/var/tmp'),
+  scratch: parsed(
+    'text',
+    {
+      ...described.scratch,
+      description: 'a directory with room for all data, or data-volume: verify restores it there',
+    },
+    text(scratchPlace),
+  ).prefault('/var/tmp'),
   begin: parsed(
     'text',
     {
@@ -118,7 +126,7 @@ export const backupProblems = (
 ): readonly string[] => {
   const { target, scratch } = backup;
   const problems = isBelow(scratch, datadir)
-    ? [`backup.scratch: ${datadir} is the data directory: name a directory outside of it`]
+    ? [`backup.scratch: ${datadir} is the data directory: name a directory outside of it, or data-volume`]
     : [];
   if (config.foreground !== undefined)
     problems.push('backup: backups need systemd timers, which agent up does not have: leave out backup here');

@@ -5,7 +5,7 @@ import { known, lastKnown, unknown } from '../../../model/reading.ts';
 import { crashesOf } from '../../common/verdict-start.ts';
 import { bookieReport } from '../reports.ts';
 import { asZookeeperClient } from '../zookeeper/clients.ts';
-import { launchCondition } from './copies/spare.ts';
+import { launchCondition, leftToDrain } from './copies/spare.ts';
 import { publishCopies } from './copies/view.ts';
 import { desired, render } from './desired.ts';
 import { isDrained, isOutOfService } from './desired-drain.ts';
@@ -47,6 +47,7 @@ const profile: Profile<BookkeeperOptions, Observed> = {
   cluster: async (...given) => (await import('./check.ts')).cluster(...given),
   data: {
     launchCondition,
+    leftToDrain,
     isDrained: (_input, _facts, { volumes, zookeeper: { nodes } }) => {
       const all = lastKnown(volumes)?.value ?? [];
       const id = bookieOn(all);

@@ -7,8 +7,12 @@ import {
   openRepository,
   withServiceLock,
 } from '../../../backup/pgbackrest/jobs/open.ts';
-import { runtimeOf, scratchRestore } from '../../../backup/pgbackrest/jobs/restore.ts';
-import { discard, needRoom, restoreWith } from '../../../backup/pgbackrest/restore.ts';
+import {
+  runtimeOf,
+  type ScratchRestore,
+  withScratchRestore,
+} from '../../../backup/pgbackrest/jobs/restore.ts';
+import { discard, restoreWith } from '../../../backup/pgbackrest/restore.ts';
 import { type Database, withDatabase } from '../../../backup/pgbackrest/rows.ts';
 import { withScratchServer } from '../../../backup/pgbackrest/scratch-server.ts';
 import { archiveFirst, liveSocket } from '../../../backup/pgbackrest/take.ts';
@@ -89,76 +93,89 @@ const rehearse = async (open: OpenRepository, rehearsal: Rehearsal) => {
 /** Nobody needs the new server's data after a crash. */
 const hasty = { fsync: 'off', full_page_writes: 'off', wal_level: 'replica', max_wal_size: '256MB' };
 
+const checkOn = async (
+  open: OpenRepository,
+  restore: ScratchRestore,
+  { majors, live }: { readonly majors: ReturnType<typeof majorsOf>; readonly live: LiveSettings },
+): Promise<CheckReport> => {
+  const { signal, repository } = open;
+  const { doing } = restore;
+  const {
+    id: backup,
+    line: { dataBytes = 0 },
+  } = restore.backup;
+  const top = join(
+    await placeForPrograms(dirname(restore.directory)),
+    `${basename(restore.directory)}.programs`,
+  );
+  const directory = `${restore.directory}.new`;
+  const clear = async (): Promise<void> => {
+    await discard(restore);
+    for (const path of [top, directory]) await rm(path, { recursive: true, force: true, maxRetries: 10 });
+  };
+  await clear();
+  await restore.needRoom(2 * dataBytes + programBytes);
+  try {
+    const { tookMs, lap } = stopwatch();
+    doing(`getting PostgreSQL ${majors.to}`);
+    await mkdir(top, { mode: 0o700 });
+    const programs = await programsOf(majors, top, signal);
+    const { bin, prefix } = programs;
+    lap('download');
+    doing('checking the settings');
+    await makeDirectoryFor(repository.server.user, directory, signal, { mode: 0o700 });
+    await outputOf(open, [join(bin, 'initdb'), '--no-sync', '--auth=reject', '-D', directory], { prefix });
+    const { findings, libraries } = await judgeSettings(open, programs, directory, live);
+    lap();
+    const root = join(top, 'root');
+    await mkdir(root);
+    const runtime = runtimeOf(open, 'upgraded');
+    const server = {
+      ...open,
+      directory,
+      runtime,
+      prefix: [...prefix, ...confined({ root, user: repository.server.user, directory, runtime })],
+      program: join(bin, 'postgres'),
+      version: `${majors.to}`,
+      isThrowaway: true,
+      settings: { ...hasty, shared_preload_libraries: libraries },
+    };
+    const { reached: _, ...moved } = await restoreWith({ ...restore, isThrowaway: true }, (old) => {
+      lap('restore');
+      return withScratchServer(server, async (next) => {
+        await fixSocket(runtime, signal);
+        return rehearse(open, { old, next, programs, live, lap, doing });
+      });
+    });
+    return {
+      schema: 'hostkeel/upgrade-check/1',
+      service: open.service,
+      backup,
+      dataBytes,
+      ...moved,
+      tookMs,
+      findings: [...findings, ...moved.findings],
+    };
+  } finally {
+    await clear();
+  }
+};
+
 export const checkMajorUpgrade = (
   open: OpenRepository,
   { to, scratch, doing }: CheckRequest,
 ): Promise<CheckReport> =>
   withServiceLock(open, 'check', async () => {
-    const { signal, repository } = open;
     const at = await liveSocket(open);
     const majors = majorsOf(at, to);
     const live = await withDatabase(open, at, 'postgres', readSettings);
     await archiveFirst(open, doing);
-    const restore = await scratchRestore(open, { id: undefined, to: 'latest', doing }, 'check', scratch);
-    const {
-      id: backup,
-      line: { dataBytes = 0 },
-    } = restore.backup;
-    const top = join(
-      await placeForPrograms(dirname(restore.directory)),
-      `${basename(restore.directory)}.programs`,
+    return withScratchRestore(
+      open,
+      { id: undefined, to: 'latest', doing },
+      { kind: 'check', scratch },
+      (restore) => checkOn({ ...open, signal: restore.signal }, restore, { majors, live }),
     );
-    const directory = `${restore.directory}.new`;
-    const clear = async (): Promise<void> => {
-      await discard(restore);
-      for (const path of [top, directory]) await rm(path, { recursive: true, force: true, maxRetries: 10 });
-    };
-    await clear();
-    await needRoom(restore, 2 * dataBytes + programBytes);
-    try {
-      const { tookMs, lap } = stopwatch();
-      doing(`getting PostgreSQL ${majors.to}`);
-      await mkdir(top, { mode: 0o700 });
-      const programs = await programsOf(majors, top, signal);
-      const { bin, prefix } = programs;
-      lap('download');
-      doing('checking the settings');
-      await makeDirectoryFor(repository.server.user, directory, signal, { mode: 0o700 });
-      await outputOf(open, [join(bin, 'initdb'), '--no-sync', '--auth=reject', '-D', directory], { prefix });
-      const { findings, libraries } = await judgeSettings(open, programs, directory, live);
-      lap();
-      const root = join(top, 'root');
-      await mkdir(root);
-      const runtime = runtimeOf(open, 'upgraded');
-      const server = {
-        ...open,
-        directory,
-        runtime,
-        prefix: [...prefix, ...confined({ root, user: repository.server.user, directory, runtime })],
-        program: join(bin, 'postgres'),
-        version: `${majors.to}`,
-        isThrowaway: true,
-        settings: { ...hasty, shared_preload_libraries: libraries },
-      };
-      const { reached: _, ...moved } = await restoreWith({ ...restore, isThrowaway: true }, (old) => {
-        lap('restore');
-        return withScratchServer(server, async (next) => {
-          await fixSocket(runtime, signal);
-          return rehearse(open, { old, next, programs, live, lap, doing });
-        });
-      });
-      return {
-        schema: 'hostkeel/upgrade-check/1',
-        service: open.service,
-        backup,
-        dataBytes,
-        ...moved,
-        tookMs,
-        findings: [...findings, ...moved.findings],
-      };
-    } finally {
-      await clear();
-    }
   });
 
 /** Undefined unless the command is about a PostgreSQL that has backups. */

@@ -114,7 +114,8 @@ it('gives up after four hours, and reports that the hook will time out', () => {
   expect(stage?.wants).toMatchObject([
     {
       kind: 'wait',
-      because: 'gave up after 4h, so the lifecycle hook goodbye will time out: this host has them',
+      because:
+        'gave up after 4h and with no copy advancing, so the lifecycle hook goodbye will time out: this host has them',
     },
   ]);
 });

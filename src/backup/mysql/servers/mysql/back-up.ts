@@ -3,12 +3,11 @@ import { join } from 'node:path';
 import { lchown, mkdir, rm, stat } from '../../../../host/files/guarded.ts';
 import { watchDiskWork } from '../../../../host/processes/disk-work.ts';
 import type { Sql } from '../../../../host/sql/port.ts';
-import { showSize } from '../../../../lib/quantity.ts';
 import { OperatorError } from '../../../../model/errors.ts';
+import { type Room, requireRoom, watchRoom } from '../../../store/room.ts';
 import { packTool } from '../../codec/packed.ts';
 import type { ReadInput, Source } from '../../full/kind.ts';
 import { findObstacles } from '../../full/obstacles.ts';
-import { measureRoom, type Room, watchRoom } from '../../full/room.ts';
 import { asOwnerOf, writeForServer } from '../own-server.ts';
 import { settingsFile } from '../server-settings.ts';
 import { cloneLocal } from './clone-local.ts';
@@ -86,14 +85,15 @@ const refuseUncopied = async (sql: Sql, socket: string, signal: AbortSignal): Pr
 const size = `SELECT (SELECT SUM(file_size) FROM information_schema.innodb_tablespaces WHERE space_type <> 'System') +
   (SELECT SUM(total_extents * extent_size) FROM information_schema.files WHERE tablespace_name = 'innodb_system') AS bytes`;
 
-const checkRoom = async (sql: Sql, socket: string, room: Room, signal: AbortSignal) => {
+export const copyRemedy =
+  'name a directory on a disk with room for all data: backup: { scratch: /srv/scratch }';
+
+export const checkCopyRoom = async (sql: Sql, socket: string, room: Room, signal: AbortSignal) => {
   const [[row] = []] = await sql.query({ socket }, [[size]], { signal, deadlineMs: ms });
-  const { neededBytes, freeBytes, reserve } = await measureRoom(Number(row?.['bytes'] ?? 0), room);
-  if (freeBytes >= neededBytes + reserve) return;
-  throw new OperatorError(
-    'unavailable',
-    `MySQL's data is copied before it is stored, which takes ${showSize(neededBytes)}, and ${room.directory} has ${showSize(freeBytes)} free, of which ${showSize(reserve)} must stay free`,
-    room.remedy,
+  await requireRoom(
+    "MySQL's data is copied before it is stored, which takes",
+    Number(row?.['bytes'] ?? 0),
+    room,
   );
 };
 
@@ -114,13 +114,10 @@ export const backUpMysql = async (input: ReadInput, programs: MysqlPrograms): Pr
   const end = new AbortController();
   const signal = AbortSignal.any([input.signal, end.signal]);
   const { socket, datadir } = server;
-  const room: Room = {
-    directory: copy.top,
-    remedy: 'name a directory on a disk with room for all data: backup: { scratch: /srv/scratch }',
-  };
+  const room: Room = { directory: copy.top, volume: copy.volume, remedy: copyRemedy };
   await clearCopy({ sql, socket, datadir }, copy);
   await refuseUncopied(sql, socket, signal);
-  await checkRoom(sql, socket, room, signal);
+  await checkCopyRoom(sql, socket, room, signal);
   let position = '';
   let dataBytes = 0;
   async function* read(directory: string, signal: AbortSignal): AsyncGenerator<Buffer> {

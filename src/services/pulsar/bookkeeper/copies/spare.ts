@@ -4,7 +4,8 @@ import type { HookCondition } from '../../../../cluster/lifecycle/hook-wait.ts';
 import { describeWork } from '../../../../cluster/reports/ledgers.ts';
 import type { BaseFacts } from '../../../../engine/profile/profile.ts';
 import { counted } from '../../../../lib/style.ts';
-import type { Observed } from '../observed.ts';
+import { lastKnown } from '../../../../model/reading.ts';
+import { bookieOn, type Observed } from '../observed.ts';
 import { firstTopics } from './census.ts';
 import { workOf } from './pace.ts';
 import { conditionOf, hasLastCopyOn } from './standing.ts';
@@ -64,5 +65,13 @@ export const launchCondition = (
     for: ['the bookies'],
     because:
       copies === undefined ? 'they are not counted yet' : describeWork({ ...copies, ledgers: copies.short }),
+    left: copies?.short,
   };
+};
+
+/** The number of ledgers that still have a copy on this host's bookie. */
+export const leftToDrain = (subject: Subject, facts: BaseFacts, observed: Observed): number | undefined => {
+  const view = ledgerViewOf(subject, facts, observed);
+  const id = bookieOn(lastKnown(observed.volumes)?.value ?? []);
+  return view?.groups === undefined || id === undefined ? undefined : workOf(groupsOn(view, id)).ledgers;
 };

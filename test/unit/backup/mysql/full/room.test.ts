@@ -2,7 +2,8 @@
 import { buffer } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
-import { abortIfDiskFills, checkRoom, whileRoom } from '../../../../../src/backup/mysql/full/room.ts';
+import { checkRoom, whileRoom } from '../../../../../src/backup/mysql/full/room.ts';
+import { abortIfDiskFills } from '../../../../../src/backup/store/room.ts';
 
 const GiB = 1024 ** 3;
 const room = (...free: readonly number[]) => {
