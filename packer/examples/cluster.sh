@@ -3,15 +3,18 @@
 set -euo pipefail
 export AWS_PAGER='' AWS_DEFAULT_OUTPUT=text
 
-usage='usage: cluster.sh hosts|wait|stop|start|volumes|remove
+usage='usage: cluster.sh hosts|wait|stop|start|refresh|speed|volumes|copy-backups|remove
        cluster.sh sql USER [ARGUMENT...]
-  hosts    print the instance ids
-  wait     wait until all hosts are in service
-  sql      run your mariadb, mysql or psql on the primary, as a declared user
-  stop     stop all hosts, and keep the group from replacing them
-  start    start them again
-  volumes  list the data volumes whose instances are gone
-  remove   delete the cluster with all data and backups; asks first'
+  hosts         print the instance ids
+  wait          wait until all hosts are in service
+  sql           run your mariadb, mysql or psql on the primary, as a declared user
+  stop          stop all hosts, and keep the group from replacing them
+  start         start them again
+  refresh       replace all hosts, one at a time, with new ones of the launch template
+  speed         give the volumes of the running hosts the throughput and operations of the launch template
+  volumes       list the data volumes whose instances are gone
+  copy-backups  replicate the backups that the copy of the bucket lacks
+  remove        delete the cluster with all data and backups; asks first'
 
 fail() {
   echo "cluster.sh: $1" >&2
@@ -38,6 +41,13 @@ in_service() {
   ((serving == desired && all == desired))
 }
 
+# The roll has suspended the group's processes, and resumes them itself.
+refuse_during_roll() {
+  local roll
+  roll=$(group ".Tags[] | [?Key=='hostkeel:roll'].Key")
+  [[ -z $roll ]] || fail "an image is being rolled out to $name. Let that end, or finish it: agent fleet image --group $name" 4
+}
+
 do_hosts() { group '.Instances[].[InstanceId]'; }
 
 do_volumes() { volumes "[?State=='available'].[VolumeId, AvailabilityZone, Size, CreateTime]"; }
@@ -61,6 +71,7 @@ do_sql() {
 }
 
 do_stop() {
+  refuse_during_roll
   in_service || fail "a host is joining or leaving, and would be terminated when its hook times out. First run: $0 wait" 4
   processes suspend
   do_hosts | xargs aws ec2 stop-instances --query 'StoppingInstances[].[InstanceId, CurrentState.Name]' --instance-ids
@@ -73,8 +84,54 @@ do_start() {
   do_hosts | xargs aws ec2 wait instance-status-ok --instance-ids
   group ".Instances[] | [?HealthStatus!='Healthy'].[InstanceId]" |
     xargs -r -n 1 aws autoscaling set-instance-health --health-status Healthy --instance-id
+  # A roll that was interrupted goes on with its own suspension.
+  refuse_during_roll
   processes resume
   echo "$name runs, and its group replaces failed hosts again"
+}
+
+do_refresh() {
+  refuse_during_roll
+  aws autoscaling start-instance-refresh --auto-scaling-group-name "$name" --query InstanceRefreshId \
+    --preferences MinHealthyPercentage=100,MaxHealthyPercentage=110,InstanceWarmup=300,ScaleInProtectedInstances=Refresh,SkipMatching=false >/dev/null
+  echo "the hosts of $name are being replaced. Follow it with: agent status --group $name --watch"
+}
+
+# EBS changes a volume while it is in use. It allows four changes in 24 hours, so one that is as wanted is left alone.
+do_speed() {
+  local template version hosts devices device throughput iops found volume has_throughput has_iops failed=
+  read -r template version < <(group '.LaunchTemplate.[LaunchTemplateId, Version]')
+  hosts=$(do_hosts | paste -sd , -)
+  # shellcheck disable=SC2016 # The backticks are JMESPath's.
+  devices=$(aws ec2 describe-launch-template-versions --launch-template-id "$template" --versions "$version" \
+    --query 'LaunchTemplateVersions[].LaunchTemplateData.BlockDeviceMappings[].[DeviceName, Ebs.Throughput || `125`, Ebs.Iops || `3000`]')
+  while read -r device throughput iops; do
+    found=$(aws ec2 describe-volumes --filters "Name=attachment.instance-id,Values=$hosts" "Name=attachment.device,Values=$device" \
+      --query 'Volumes[].[VolumeId, Throughput, Iops]')
+    while read -r volume has_throughput has_iops; do
+      [[ -n $volume ]] || continue
+      if [[ $has_throughput == "$throughput" && $has_iops == "$iops" ]]; then
+        echo "$volume ($device) has $throughput MiB/s and $iops operations a second"
+      elif aws ec2 modify-volume --volume-id "$volume" --throughput "$throughput" --iops "$iops" >/dev/null; then
+        echo "$volume ($device) is changed to $throughput MiB/s and $iops operations a second"
+      else
+        failed="$failed $volume"
+      fi
+    done <<<"$found"
+  done <<<"$devices"
+  [[ -z $failed ]] || fail "EBS has not changed$failed. If an earlier change is not complete, run this again later" 75
+}
+
+do_copy-backups() {
+  local bucket role job
+  owns 'aws_s3_bucket_replication_configuration.copy\[0\]' || fail "$name has no copy of its bucket. Set backup_copy, then: terraform apply" 78
+  bucket=$("$terraform" output -raw bucket)
+  role=$(aws s3api get-bucket-replication --bucket "$bucket" --query ReplicationConfiguration.Role)
+  job=$(aws s3control create-job --account-id "$account" --role-arn "$role" --priority 1 --no-confirmation-required --query JobId \
+    --operation '{"S3ReplicateObject": {}}' --report Enabled=false --manifest-generator \
+    "{\"S3JobManifestGenerator\": {\"SourceBucket\": \"${role%%:iam:*}:s3:::$bucket\", \"EnableManifestOutput\": false,
+      \"Filter\": {\"EligibleForReplication\": true, \"ObjectReplicationStatuses\": [\"NONE\", \"FAILED\"]}}}")
+  echo "S3 replicates what the copy lacks. Follow it with: aws s3control describe-job --region $AWS_REGION --account-id $account --job-id $job"
 }
 
 # await_none WHAT COMMAND...: until the command prints nothing.

@@ -11,6 +11,7 @@ module "network" {
   zones      = var.zones
   topic      = var.alert_topic
   cloudwatch = var.cloudwatch
+  s3_region  = try(var.clone_from.region, null)
 }
 
 module "mysql" {
@@ -36,6 +37,10 @@ module "mysql" {
   data_throughput = var.data_throughput
   data_iops       = var.data_iops
   root_gb         = var.root_gb
+
+  backup_copy    = var.backup_copy
+  backup_readers = var.backup_readers
+  clone_from     = var.clone_from == null ? null : merge(var.clone_from, { sql = var.clone_from.sql == null ? null : file(var.clone_from.sql) })
 
   configuration = var.configuration == null ? null : {
     text       = replace(file(var.configuration), "/(?m)^(  name: |  credentials: )orders([/\\s])/", "$${1}${var.name}$${2}")

@@ -127,3 +127,30 @@ variable "cloudwatch" {
   default     = false
   description = "Send metrics to CloudWatch, and create alarms that notify alert_topic. It costs about 27 US dollars a month: see docs/cloudwatch.md. An image of release 0.4.0 or earlier does not start with it."
 }
+
+variable "backup_copy" {
+  type        = object({ bucket = string, account = string })
+  default     = null
+  description = "A bucket in another account or region that keeps a copy of the backups. The folder backup-copy creates it, and prints this value."
+}
+
+variable "backup_readers" {
+  type        = list(string)
+  default     = []
+  description = "The ids of other accounts whose clusters may be clones of this one."
+}
+
+variable "clone_from" {
+  type = object({
+    bucket   = string
+    prefix   = optional(string)
+    of       = optional(string)
+    region   = optional(string)
+    to       = optional(string)
+    backup   = optional(string)
+    sql      = optional(string)
+    recovery = optional(bool)
+  })
+  default     = null
+  description = "For a new cluster: the bucket of another, or a copy of it, whose backups it begins from. sql names a file here. docs/terraform.md has the keys. The image must be of release 0.5.0 or later."
+}

@@ -24,6 +24,7 @@ module "pulsar" {
   ssh           = var.public_key != null
   public_key    = var.public_key
   instance_type = var.instance_type
+  root_gb       = var.root_gb
   user_data     = replace(file("${path.module}/user-data.yaml"), "events", var.name)
   policy        = replace(file("${path.module}/policy.json"), "events", var.name)
   cloudwatch    = var.cloudwatch ? { topic = var.alarm_topic } : null

@@ -69,6 +69,12 @@ variable "data_iops" {
   description = "The operations a second of each bookie's volume: 3000 to 80000, and at most 500 for each GiB. Without it, 3000."
 }
 
+variable "root_gb" {
+  type        = number
+  default     = 32
+  description = "The size of each host's root volume, in GiB. With image_rollout = \"root-volume\", it must be that of the image."
+}
+
 variable "cloudwatch" {
   type        = bool
   default     = false

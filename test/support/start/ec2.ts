@@ -26,8 +26,10 @@ export const ec2Before = (moto: string, groups: Groups, instances?: Instances): 
         instances.targetHealth(params.get('TargetGroupArn') ?? ''),
     }),
     // The test replaces the hosts, one by one.
-    StartInstanceRefresh: () =>
-      '<StartInstanceRefreshResult><InstanceRefreshId>1</InstanceRefreshId></StartInstanceRefreshResult>',
+    StartInstanceRefresh: (params) => {
+      groups.refreshes.push(Object.fromEntries([...params].filter(([key]) => key.startsWith('Preferences.'))));
+      return '<StartInstanceRefreshResult><InstanceRefreshId>1</InstanceRefreshId></StartInstanceRefreshResult>';
+    },
   };
   const serve = async (call: IncomingMessage): Promise<readonly [status: number, body: string]> => {
     const body = await text(call);

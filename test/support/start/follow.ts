@@ -27,22 +27,43 @@ interface Line {
 }
 
 /** Runs `plan` or `apply`. Resources are named without their modules. */
-export const changesOf = async (reader: Reader, command: string) => {
+export const outcomeOf = async (reader: Reader, command: string) => {
   const said = await reader.type(`terraform ${command} -json || true`);
   const lines = said
     .split('\n')
     .filter((line) => line.startsWith('{'))
     .map((line): Line => JSON.parse(line));
-  const errors = lines.flatMap(({ diagnostic: one }) =>
-    one?.severity === 'error' ? [`${one.summary}: ${one.detail}`] : [],
-  );
+  const told = (severity: string): string[] =>
+    lines.flatMap(({ diagnostic: one }) => (one?.severity === severity ? [`${one.summary}: ${one.detail}`] : []));
+  const errors = told('error');
   if (errors.length === 0) expect(lines.map(({ type }) => type)).toContain('change_summary');
   const those = (...actions: string[]): string[] =>
     lines
       .filter(({ type, change }) => type === 'planned_change' && actions.includes(change.action))
       .map(({ change }) => change.resource.resource)
       .sort();
-  return { errors, destroyed: those('delete', 'replace'), updated: those('update') };
+  return { errors, warnings: told('warning'), destroyed: those('delete', 'replace'), updated: those('update') };
+};
+
+export const changesOf = async (reader: Reader, command: string) => {
+  const { warnings: _, ...changes } = await outcomeOf(reader, command);
+  return changes;
+};
+
+interface Change {
+  readonly actions: readonly string[];
+  readonly after: Attributes;
+}
+
+/** All that a plan does, with each attribute before and after. */
+export const planOf = async (reader: Reader, flags = '') => {
+  const shown = await reader.type(`terraform plan ${flags} -out=plan >&2; terraform show -json plan`);
+  const plan: {
+    readonly resource_changes: readonly { readonly address: string; readonly change: Change }[];
+    readonly output_changes: Readonly<Record<string, Change>>;
+  } = JSON.parse(shown);
+  const all = [...plan.resource_changes.map(({ address, change }) => [address, change] as const), ...Object.entries(plan.output_changes)];
+  return new Map(all.filter(([, { actions }]) => actions.join() !== 'no-op'));
 };
 
 type Attributes = Readonly<Record<string, unknown>>;

@@ -14,6 +14,8 @@ export const idsOf = ({ Instances = [] }: AutoScalingGroup): string[] =>
 export class Groups {
   readonly ec2: EC2;
   readonly scaling: AutoScaling;
+  /** The preferences of each instance refresh that was started. */
+  readonly refreshes: Readonly<Record<string, string>>[] = [];
   readonly #launched = new Set<string>();
 
   constructor(moto: string) {

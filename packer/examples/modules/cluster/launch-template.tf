@@ -76,6 +76,10 @@ resource "aws_launch_template" "this" {
 
   lifecycle {
     precondition {
+      condition     = length(yamlencode(local.cloud_config)) <= 16000
+      error_message = "The user data has ${length(yamlencode(local.cloud_config))} characters, and EC2 takes 16 KiB. Put large files, such as a clone's SQL, into the image."
+    }
+    precondition {
       condition     = try(local.config.cluster.name == var.name && local.config.secrets.credentials == var.secret.name, false)
       error_message = "The configuration must have cluster.name \"${var.name}\" and secrets.credentials \"${var.secret.name}\". To name a new cluster, set the variable name."
     }

@@ -4,10 +4,27 @@ data "aws_region" "current" {}
 
 data "aws_caller_identity" "current" {}
 
+data "aws_partition" "current" {}
+
+variable "backup_readers" {
+  type        = list(string)
+  default     = []
+  description = "The ids of other accounts whose clusters may be clones of this one."
+
+  validation {
+    condition     = alltrue([for account in var.backup_readers : can(regex("^[0-9]{12}$", account))])
+    error_message = "Each of backup_readers must be the id of an account: twelve digits."
+  }
+}
+
+locals {
+  # Names of buckets are unique among all customers of AWS.
+  bucket_name = "${var.name}-backups-${data.aws_caller_identity.current.account_id}-${data.aws_region.current.region}"
+}
+
 # Terraform removes no bucket that has objects in it.
 resource "aws_s3_bucket" "backups" {
-  # Names of buckets are unique among all customers of AWS.
-  bucket = "${var.name}-backups-${data.aws_caller_identity.current.account_id}-${data.aws_region.current.region}"
+  bucket = local.bucket_name
 
   # By this reference the secret is removed only after the bucket: it may hold the key of the backups.
   tags = { "hostkeel:secret" = module.cluster.secret }
@@ -34,14 +51,20 @@ resource "aws_s3_bucket_policy" "backups" {
   bucket = aws_s3_bucket.backups.id
   policy = jsonencode({
     Version = "2012-10-17"
-    Statement = [{
+    Statement = concat([{
       Sid       = "RequireTls"
       Effect    = "Deny"
       Principal = "*"
       Action    = "s3:*"
       Resource  = [aws_s3_bucket.backups.arn, "${aws_s3_bucket.backups.arn}/*"]
       Condition = { Bool = { "aws:SecureTransport" = "false" } }
-    }]
+      }], [for account in var.backup_readers : {
+      Sid       = "ReadBy${account}"
+      Effect    = "Allow"
+      Principal = { AWS = "arn:${data.aws_partition.current.partition}:iam::${account}:root" }
+      Action    = ["s3:GetObject", "s3:ListBucket"]
+      Resource  = [aws_s3_bucket.backups.arn, "${aws_s3_bucket.backups.arn}/*"]
+    }])
   })
   depends_on = [aws_s3_bucket_public_access_block.backups]
 }

@@ -26,7 +26,7 @@ module "cluster" {
   instance_type = var.instance_type
   read_replicas = var.read_replicas
   user_data     = replace(var.user_data, "company-backups", aws_s3_bucket.backups.bucket)
-  policy        = replace(local.policy_with_alerts, "company-backups", aws_s3_bucket.backups.bucket)
+  policy        = local.policy
   secret        = { name = "${var.name}/${var.engine}", keys = concat(local.engine.keys, local.user_keys) }
   member_ports  = merge(local.engine.other_ports, { (var.engine) = local.engine.port, agent = 8701 })
 
@@ -47,6 +47,7 @@ module "cluster" {
   files = merge(
     var.routers ? { "/etc/hostkeel/conf.d/50-router.yaml" = "services: { router: { profile: router${local.router_options} } }\n" } : {},
     local.scratch_files,
+    local.clone_files,
   )
   instance_tags = var.routers ? local.router_tag : {}
   balancer_name = "${var.name}-writer"

@@ -17,6 +17,12 @@ variable "cloudwatch" {
   description = "Whether the hosts have to reach CloudWatch."
 }
 
+variable "s3_region" {
+  type        = string
+  default     = null
+  description = "The region of a bucket that the hosts have to reach, if it may be another than theirs."
+}
+
 variable "zones" {
   type        = list(string)
   description = "The last letters of three zones of the region."
@@ -85,11 +91,29 @@ resource "aws_vpc_endpoint" "balancers" {
   private_dns_enabled = true
 }
 
+# It has no policy of its own, so the hosts' role alone says which buckets of this region they reach, in any account.
 resource "aws_vpc_endpoint" "s3" {
   vpc_id            = aws_vpc.this.id
   service_name      = "com.amazonaws.${data.aws_region.current.region}.s3"
   vpc_endpoint_type = "Gateway"
   route_table_ids   = [aws_route_table.private.id]
+}
+
+# A gateway leads only to the buckets of its own region.
+resource "aws_vpc_endpoint" "other_s3" {
+  count               = coalesce(var.s3_region, data.aws_region.current.region) == data.aws_region.current.region ? 0 : 1
+  vpc_id              = aws_vpc.this.id
+  service_name        = "com.amazonaws.${var.s3_region}.s3"
+  service_region      = var.s3_region
+  vpc_endpoint_type   = "Interface"
+  subnet_ids          = aws_subnet.private[*].id
+  security_group_ids  = [aws_security_group.endpoints.id]
+  private_dns_enabled = true
+
+  # Otherwise only queries from outside the VPC are answered with this endpoint.
+  dns_options {
+    private_dns_only_for_inbound_resolver_endpoint = false
+  }
 }
 
 resource "aws_security_group" "endpoints" {
@@ -108,7 +132,7 @@ output "subnets" {
   value       = aws_subnet.private[*].id
 
   # The agents need these at their first boot.
-  depends_on = [aws_vpc_endpoint.api, aws_vpc_endpoint.s3, aws_route_table_association.private]
+  depends_on = [aws_vpc_endpoint.api, aws_vpc_endpoint.s3, aws_vpc_endpoint.other_s3, aws_route_table_association.private]
 }
 
 output "endpoint_security_groups" {
