@@ -100,6 +100,16 @@ it('grows at 80 % up to the limit, and makes no call while there is room', async
   expect(await using(10)).toBe('150');
 });
 
+it('buys nothing for a temporary copy, and tells the others of none', async () => {
+  const { using, start } = await volumeOf(1_000);
+  const growth = start();
+  expect(await using(40, {}, growth)).toBe('100');
+  expect(await using(82, { hasScratch: true }, growth)).toBe('100');
+  expect(growth.status.usedBytes).toBe(40 * gib);
+  // No job leaves its copy there this long.
+  expect(await using(90, { hasScratch: true }, growth)).toBe('150');
+});
+
 it('orders nothing more until the file system has the last, also after a restart', async () => {
   const { host, using, start } = await volumeOf(1_000);
   host.follows = false;

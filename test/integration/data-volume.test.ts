@@ -8,6 +8,10 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { useBed } from '../../lab/bed/fixture.ts';
 import { baseImage } from '../../lab/bed/index.ts';
 import { must } from '../../lab/bed/run.ts';
+import type { PlanContext } from '../../src/engine/plan/want-plan.ts';
+import { planWant } from '../../src/engine/plan/wants/index.ts';
+import { groundwork } from '../../src/services/common/desired-ground.ts';
+import { markerName } from '../../src/services/common/marker.ts';
 
 const script = readFileSync(
   join(import.meta.dirname, '../../packer/examples/modules/cluster/mount-volume.sh'),
@@ -61,9 +65,39 @@ it('leaves later boots to systemd, which mounts it before any service', async ()
   expect(await sh('findmnt --fstab -no OPTIONS /srv/data')).toContain('x-systemd.before=local-fs.target');
 });
 
-it('keeps the data of a volume that it meets again', async () => {
-  await sh('echo rows > /srv/data/table; umount /srv/data; : > /etc/fstab');
-  expect(await agentStarts()).toBe(false);
+/** What a new root has of all that: the image's empty directory, whose owner has another id now. */
+const loseRoot = (path: string) =>
+  sh(`umount ${path}; : > /etc/fstab; rm -r /etc/systemd/system/hostkeel.service.d; systemctl daemon-reload
+    install -d -o games -g games -m 750 ${path}`);
+
+it('keeps the data of a volume that a new root meets', async () => {
+  await sh('echo rows > /srv/data/table');
+  const uuid = await sh('blkid -p -o value -s UUID /dev/xvdf');
+  await loseRoot('/srv/data');
   expect(await mount()).toMatchObject({ code: 0 });
-  expect(await sh('cat /srv/data/table')).toBe('rows\n');
+  expect(await sh('cat /srv/data/table; blkid -p -o value -s UUID /dev/xvdf')).toBe(`rows\n${uuid}`);
+  expect(await agentStarts()).toBe(true);
+  await sh('umount /srv/data');
+  expect(await agentStarts()).toBe(false);
+  await sh('mount /dev/xvdf /srv/data');
+});
+
+it("gives a bookie's data to its user's new id, and nothing else", async () => {
+  const ledgers = '/srv/data/ledgers';
+  await sh(`mkdir -p ${ledgers}/current; cd ${ledgers}; touch ${markerName} current/0.log /srv/outside; ln -s /srv/outside link
+    chown -hR daemon:daemon . /srv/outside; touch roots`);
+  const [want] = groundwork({ user: 'games', home: '/' }, [ledgers]);
+  const handOver = async (): Promise<number> => {
+    const path = `${ledgers}/${markerName}`;
+    const files = new Map([[path, { path, type: 'file', owner: (await sh(`stat -c %U ${path}`)).trim() }]]);
+    const current = { online: true, files, users: new Set(['games']) };
+    const context = { stage: { name: 'bookkeeper', wants: [] }, current } as unknown as PlanContext;
+    const { steps = [] } = planWant(want ?? expect.fail('no want'), context);
+    for (const step of steps) if (step.kind === 'command.run') await host().run(step.argv);
+    return steps.length;
+  };
+  expect([await handOver(), await handOver()]).toEqual([1, 0]);
+  expect(await sh(`find ${ledgers} /srv/outside ! \\( -user games -group games \\) -printf '%f %u\\n'`)).toBe(
+    'roots root\noutside daemon\n',
+  );
 });

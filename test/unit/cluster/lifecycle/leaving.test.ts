@@ -119,3 +119,26 @@ it('gives up after four hours, and reports that the hook will time out', () => {
     },
   ]);
 });
+
+/** For how many hours heartbeats are sent, up to AWS's limit. `progress`: what the condition says at that hour. */
+const hoursProlonged = (self: Member, progress: (hour: number) => object): number => {
+  const stages = self === leaves ? leavingStages : launchStages;
+  let state = emptyState;
+  for (let ms = 0; ms < 48 * 3_600_000; ms += heartbeatMs) {
+    const now = { ...factsOf(self), at: instant(ms), state };
+    const [stage] = stages(asked, now, () => ({ ...open(), ...progress(ms / 3_600_000) }));
+    if (!wordsOf(stage?.wants ?? []).some((word) => word.includes('cloud.prolong'))) return ms / 3_600_000;
+    state = later(stage, ms).state;
+  }
+  return 48;
+};
+
+it.each([
+  ['a new host', comes, 24],
+  ['a leaving host', leaves, 4],
+])('holds %s for as long as a copy advances, and an hour more', (_, self, patience) => {
+  expect(hoursProlonged(self, () => ({ advances: true }))).toBe(48);
+  expect(hoursProlonged(self, (hour) => ({ advances: hour <= 30 }))).toBe(31);
+  expect(hoursProlonged(self, (hour) => ({ left: 100 - Math.min(hour, 30) }))).toBe(31);
+  expect(hoursProlonged(self, () => ({ advances: false, left: 100 }))).toBe(patience);
+});

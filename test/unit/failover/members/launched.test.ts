@@ -1,6 +1,6 @@
 /** When a new host may count as in service: it has the data, and a vote where one is free. */
 import { describe, expect, it } from 'vitest';
-import { launchCondition } from '../../../../src/failover/members/launched.ts';
+import { isCopyAdvancing, launchCondition } from '../../../../src/failover/members/launched.ts';
 import type { JsonObject } from '../../../../src/model/json.ts';
 import type { PeerStatus } from '../../../../src/model/peer.ts';
 import { comes, type Given, leaves, seenBy } from '../../../support/builders/leaving.ts';
@@ -71,4 +71,16 @@ it('the first primary of a new cluster is ready once it is writable', () => {
   const first = { voters: [2, 3, 4], writer: 4 };
   expect(open(first, own(false))).toBeUndefined();
   expect(open(first, own(true))).toBe("this host's server replicates from the primary");
+});
+
+it.each<[string, object, number, boolean]>([
+  ['is being filled', { readOnly: null }, 1e8, true],
+  ['catches up', { lagSeconds: 600 }, 1e8, true],
+  ['waits for data that does not come', { readOnly: null }, 1e3, false],
+  ['replicates under load', {}, 1e8, false],
+  ['is the primary', { readOnly: false }, 1e8, false],
+])('whether a copy advances when a server %s', (_, server, diskBytesPerSecond, advances) => {
+  expect(isCopyAdvancing({ published: told(server).services, diskBytesPerSecond, peers: [] })).toBe(advances);
+  const peer = { ...answer(4, list(members(1, 2, 3, 4))), status: told({ ...server, diskBytesPerSecond }) };
+  expect(isCopyAdvancing({ peers: [peer] })).toBe(advances);
 });

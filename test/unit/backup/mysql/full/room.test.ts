@@ -51,3 +51,16 @@ describe('a restore', () => {
     expect(await abortIfDiskFills(room(20), never, async () => 'whole')).toBe('whole');
   });
 });
+
+it('leaves a fifth of the data volume free, and names a size that would do', async () => {
+  const backup = { id: 'a', dataBytes: 40 * GiB };
+  const volume = '/var/lib/mysql';
+  await checkRoom(backup, { ...room(62), volume });
+  const refusal = await checkRoom(backup, { ...room(60), volume }).catch((error: unknown) => error);
+  expect(refusal).toMatchObject({
+    message: 'backup a needs 41 GiB, and the data volume /var/lib/mysql has 60 GiB free, of which 21 GiB must stay free',
+    remedy: 'enlarge the volume to 108 GiB, or name another: --into DIR',
+  });
+  const total = 108 * 0.97 * GiB;
+  await checkRoom(backup, { ...room(), volume, space: async () => ({ free: total - 40 * GiB, total }) });
+});
