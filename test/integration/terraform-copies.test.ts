@@ -23,12 +23,23 @@ interface Statement {
 it('the copy lets the origin add to it, and nothing else', { timeout }, async () => {
   await reader.type(`cd packer/examples/backup-copy; export AWS_REGION=eu-central-1
     terraform init; terraform apply -var origin_account=210987654321`);
-  expect(JSON.parse(await reader.type('terraform output -json backup_copy'))).toEqual({ bucket: copy, account: '123456789012' });
+  expect(JSON.parse(await reader.type('terraform output -json backup_copy'))).toEqual({
+    bucket: copy,
+    account: '123456789012',
+  });
   const state = await stateOf(reader);
-  const statements: readonly Statement[] = JSON.parse(String(state('s3_bucket_policy')[0]?.['policy'])).Statement;
+  const statements: readonly Statement[] = JSON.parse(
+    String(state('s3_bucket_policy')[0]?.['policy']),
+  ).Statement;
   expect(statements.filter(({ Effect }) => Effect === 'Allow')).toMatchObject([
     {
-      Action: ['s3:GetBucketVersioning', 's3:ObjectOwnerOverrideToBucketOwner', 's3:ReplicateDelete', 's3:ReplicateObject', 's3:ReplicateTags'],
+      Action: [
+        's3:GetBucketVersioning',
+        's3:ObjectOwnerOverrideToBucketOwner',
+        's3:ReplicateDelete',
+        's3:ReplicateObject',
+        's3:ReplicateTags',
+      ],
       Condition: { ArnEquals: { 'aws:PrincipalArn': 'arn:aws:iam::210987654321:role/hostkeel-orders.copy' } },
     },
   ]);
@@ -36,7 +47,9 @@ it('the copy lets the origin add to it, and nothing else', { timeout }, async ()
     { rule: [{ noncurrent_version_expiration: [{ noncurrent_days: 35 }], expiration: [{ days: 0 }] }] },
   ]);
   await reader.type("echo 'origin_account = null' > terraform.tfvars");
-  expect(JSON.stringify((await planOf(reader)).get('aws_s3_bucket_policy.copy')?.after)).not.toContain('Replicate');
+  expect(JSON.stringify((await planOf(reader)).get('aws_s3_bucket_policy.copy')?.after)).not.toContain(
+    'Replicate',
+  );
 });
 
 it('undo.sh takes back what a hostile origin has deleted and overwritten', { timeout }, async () => {
@@ -44,7 +57,10 @@ it('undo.sh takes back what a hostile origin has deleted and overwritten', { tim
   const put = (Key: string, Body: string) => s3.putObject({ Bucket: copy, Key, Body });
   const contents = async () => {
     const { Contents = [] } = await s3.listObjectsV2({ Bucket: copy });
-    const read = async (Key = '') => [Key, await (await s3.getObject({ Bucket: copy, Key })).Body?.transformToString()];
+    const read = async (Key = '') => [
+      Key,
+      await (await s3.getObject({ Bucket: copy, Key })).Body?.transformToString(),
+    ];
     return Object.fromEntries(await Promise.all(Contents.map(({ Key }) => read(Key))));
   };
   const { VersionId } = await put('databases/a', 'backup');
@@ -80,7 +96,9 @@ END
   expect(await agentOnInstance(reader, 'config', 'validate')).toContain('valid');
 
   const onCopy = (statements: readonly Statement[]) =>
-    new Set(statements.filter((one) => JSON.stringify(one).includes(copy)).map((one) => ({ ...one, Sid: '' })));
+    new Set(
+      statements.filter((one) => JSON.stringify(one).includes(copy)).map((one) => ({ ...one, Sid: '' })),
+    );
   const needed = JSON.parse(await agentOnInstance(reader, 'iam-policy')).Statement;
   expect(onCopy(policy.Statement)).toEqual(onCopy(needed));
   expect(new Set([...onCopy(policy.Statement)].flatMap(({ Action }) => Action))).toEqual(
@@ -95,15 +113,26 @@ END
   });
   expect(ReplicationConfiguration).toMatchObject({
     Role: 'arn:aws:iam::123456789012:role/hostkeel-staging.copy',
-    Rules: [{ Status: 'Enabled', DeleteMarkerReplication: { Status: 'Enabled' }, Destination: { Bucket: 'arn:aws:s3:::staging-copy' } }],
+    Rules: [
+      {
+        Status: 'Enabled',
+        DeleteMarkerReplication: { Status: 'Enabled' },
+        Destination: { Bucket: 'arn:aws:s3:::staging-copy' },
+      },
+    ],
   });
 });
 
 it.for([
   { from: '{ bucket = "s3://orders", of = "orders" }', error: 'without s3://' },
   { from: '{ bucket = "orders" }', error: "must be the origin's name" },
-  { from: '{ bucket = "staging-backups-123456789012-eu-west-1", of = "staging" }', error: "this cluster's own bucket" },
+  {
+    from: '{ bucket = "staging-backups-123456789012-eu-west-1", of = "staging" }',
+    error: "this cluster's own bucket",
+  },
 ])('refuses clone_from = $from', { timeout }, async ({ from, error }) => {
   await reader.type(`cat > wrong.tfvars <<'END'\nclone_from = ${from}\nEND`);
-  expect((await changesOf(reader, 'plan -refresh=false -var-file=wrong.tfvars')).errors.join()).toContain(error);
+  expect((await changesOf(reader, 'plan -refresh=false -var-file=wrong.tfvars')).errors.join()).toContain(
+    error,
+  );
 });

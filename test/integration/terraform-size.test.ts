@@ -60,7 +60,9 @@ describe('image_rollout', { timeout }, () => {
     const { ImageId } = await ec2.createImage({ InstanceId, Name: 'patched' });
     const ScalingProcesses = ['AZRebalance', 'HealthCheck', 'ReplaceUnhealthy'];
     const tag = { Key: 'hostkeel:roll', Value: 'HealthCheck ReplaceUnhealthy' };
-    const Tags = [{ ...tag, ResourceId: 'orders', ResourceType: 'auto-scaling-group', PropagateAtLaunch: false }];
+    const Tags = [
+      { ...tag, ResourceId: 'orders', ResourceType: 'auto-scaling-group', PropagateAtLaunch: false },
+    ];
     await scaling.suspendProcesses({ AutoScalingGroupName, ScalingProcesses });
     await scaling.createOrUpdateTags({ Tags });
     refreshes.length = 0;
@@ -73,7 +75,9 @@ describe('image_rollout', { timeout }, () => {
       `agent fleet image --group orders --region eu-west-1 --to ${ImageId}`,
     );
     const [after] = await reader.groups.all();
-    expect(after?.SuspendedProcesses?.map(({ ProcessName }) => ProcessName).toSorted()).toEqual(ScalingProcesses);
+    expect(after?.SuspendedProcesses?.map(({ ProcessName }) => ProcessName).toSorted()).toEqual(
+      ScalingProcesses,
+    );
     expect(after?.Tags).toMatchObject([tag]);
     for (const verb of ['stop', 'refresh'])
       await expect(reader.type(`./cluster.sh ${verb}`)).rejects.toThrow(/exit 4.*is being rolled out/s);
@@ -112,22 +116,32 @@ describe("a volume's speed", { timeout }, () => {
 
 describe('a small root', { timeout }, () => {
   it('moves the scratch place to the data volume, stays small, and warns of what needs room', async () => {
-    const { warnings } = await apply('-refresh=false -var root_gb=16 -var data_gb=1000 -var data_max_gb=2000');
+    const { warnings } = await apply(
+      '-refresh=false -var root_gb=16 -var data_gb=1000 -var data_max_gb=2000',
+    );
     expect(warnings.join()).toContain('no backup once it has more than about 390 GiB');
     expect(warnings.join()).toContain('backups are verified only while');
     const { BlockDeviceMappings = [] } = await template();
     expect(BlockDeviceMappings.map(({ Ebs }) => Ebs?.VolumeSize)).toEqual([16, 1000]);
-    const { write_files: files } = parse(atob(String((await stateOf(reader))('launch_template')[0]?.['user_data'])));
+    const { write_files: files } = parse(
+      atob(String((await stateOf(reader))('launch_template')[0]?.['user_data'])),
+    );
     const { content } = files.find(({ path }: { path: string }) => path.endsWith('scratch.yaml'));
-    expect(parse(content)).toEqual({ services: { mysql: { options: { backup: { scratch: 'data-volume' } } } } });
+    expect(parse(content)).toEqual({
+      services: { mysql: { options: { backup: { scratch: 'data-volume' } } } },
+    });
   });
 
   it("is refused where MySQL's backups would stop before the volume grows, and fine for MariaDB", async () => {
     const withDialect = async (dialect: string, flags = '') => {
-      await reader.type(`git checkout -q user-data.yaml; sed -i 's/^\\( *\\)write_probe.*/&\\n\\1dialect: ${dialect}/' user-data.yaml`);
+      await reader.type(
+        `git checkout -q user-data.yaml; sed -i 's/^\\( *\\)write_probe.*/&\\n\\1dialect: ${dialect}/' user-data.yaml`,
+      );
       return plan(`-var image_rollout=refresh -var root_gb=16 ${flags}`);
     };
-    expect((await withDialect('mysql', '-var data_max_gb=900')).errors.join()).toContain("MySQL's backups stop");
+    expect((await withDialect('mysql', '-var data_max_gb=900')).errors.join()).toContain(
+      "MySQL's backups stop",
+    );
     const { errors, warnings } = await withDialect('mariadb');
     expect([...errors, ...warnings.filter((one) => one.includes('root_gb'))]).toEqual([]);
   });
@@ -141,15 +155,24 @@ describe('Pulsar', { timeout }, () => {
   };
 
   it('gets the same resources as before', async () => {
-    const resources = async (folder: string) => [...(await planIn(folder))].filter(([address]) => address.includes('.'));
+    const resources = async (folder: string) =>
+      [...(await planIn(folder))].filter(([address]) => address.includes('.'));
     expect(await resources('packer/examples')).toEqual(await resources('3db0934'));
   });
 
   it("takes the rollout and the speed of the bookies' volumes", async () => {
-    const planned = await planIn('packer/examples', '-var image_rollout=root-volume -var data_throughput=500');
+    const planned = await planIn(
+      'packer/examples',
+      '-var image_rollout=root-volume -var data_throughput=500',
+    );
     expect(planned.get(own(group))?.after['instance_refresh']).toEqual([]);
-    expect(planned.get('module.pulsar.aws_launch_template.this')?.after['block_device_mappings']).toContainEqual(
-      expect.objectContaining({ device_name: '/dev/sdf', ebs: [expect.objectContaining({ throughput: 500 })] }),
+    expect(
+      planned.get('module.pulsar.aws_launch_template.this')?.after['block_device_mappings'],
+    ).toContainEqual(
+      expect.objectContaining({
+        device_name: '/dev/sdf',
+        ebs: [expect.objectContaining({ throughput: 500 })],
+      }),
     );
     expect(planned.get('image_command')?.after).toContain('agent fleet image --group events');
   });

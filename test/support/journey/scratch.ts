@@ -6,7 +6,15 @@ import { operate } from './steps.ts';
 
 /** The scratch directories on the volume, and their mount points. */
 export const scratchLeftOn = (host: Host): Promise<string> =>
-  host.run(['find', `${dataPathOf(host)}/lost+found`, '/var/tmp', '-maxdepth', '1', '-name', 'hostkeel-[0-9]*-*-*']);
+  host.run([
+    'find',
+    `${dataPathOf(host)}/lost+found`,
+    '/var/tmp',
+    '-maxdepth',
+    '1',
+    '-name',
+    'hostkeel-[0-9]*-*-*',
+  ]);
 
 /** A shell command that fills the data volume until that share of it is free. */
 export const leaveFree = (host: Host, percent: number): string => {

@@ -27,7 +27,9 @@ export const ec2Before = (moto: string, groups: Groups, instances?: Instances): 
     }),
     // The test replaces the hosts, one by one.
     StartInstanceRefresh: (params) => {
-      groups.refreshes.push(Object.fromEntries([...params].filter(([key]) => key.startsWith('Preferences.'))));
+      groups.refreshes.push(
+        Object.fromEntries([...params].filter(([key]) => key.startsWith('Preferences.'))),
+      );
       return '<StartInstanceRefreshResult><InstanceRefreshId>1</InstanceRefreshId></StartInstanceRefreshResult>';
     },
   };

@@ -34,7 +34,9 @@ export const outcomeOf = async (reader: Reader, command: string) => {
     .filter((line) => line.startsWith('{'))
     .map((line): Line => JSON.parse(line));
   const told = (severity: string): string[] =>
-    lines.flatMap(({ diagnostic: one }) => (one?.severity === severity ? [`${one.summary}: ${one.detail}`] : []));
+    lines.flatMap(({ diagnostic: one }) =>
+      one?.severity === severity ? [`${one.summary}: ${one.detail}`] : [],
+    );
   const errors = told('error');
   if (errors.length === 0) expect(lines.map(({ type }) => type)).toContain('change_summary');
   const those = (...actions: string[]): string[] =>
@@ -42,7 +44,12 @@ export const outcomeOf = async (reader: Reader, command: string) => {
       .filter(({ type, change }) => type === 'planned_change' && actions.includes(change.action))
       .map(({ change }) => change.resource.resource)
       .sort();
-  return { errors, warnings: told('warning'), destroyed: those('delete', 'replace'), updated: those('update') };
+  return {
+    errors,
+    warnings: told('warning'),
+    destroyed: those('delete', 'replace'),
+    updated: those('update'),
+  };
 };
 
 export const changesOf = async (reader: Reader, command: string) => {
@@ -62,7 +69,10 @@ export const planOf = async (reader: Reader, flags = '') => {
     readonly resource_changes: readonly { readonly address: string; readonly change: Change }[];
     readonly output_changes: Readonly<Record<string, Change>>;
   } = JSON.parse(shown);
-  const all = [...plan.resource_changes.map(({ address, change }) => [address, change] as const), ...Object.entries(plan.output_changes)];
+  const all = [
+    ...plan.resource_changes.map(({ address, change }) => [address, change] as const),
+    ...Object.entries(plan.output_changes),
+  ];
   return new Map(all.filter(([, { actions }]) => actions.join() !== 'no-op'));
 };
 

@@ -1,19 +1,34 @@
 /** A server whose temporary copies go to its data volume, and whose data outlasts its user's id. */
 import { afterAll, beforeAll, expect } from 'vitest';
 import type { Host } from '../../../../lab/bed/index.ts';
-import { agentYaml, type Cluster, hurried, layCluster, postgresqlYaml, withoutOrchestrator } from '../../../../lab/cluster/cluster.ts';
+import {
+  agentYaml,
+  type Cluster,
+  hurried,
+  layCluster,
+  postgresqlYaml,
+  withoutOrchestrator,
+} from '../../../../lab/cluster/cluster.ts';
 import { attachDataDisks, dataPathOf } from '../../../../lab/cluster/data-disks.ts';
 import { agent, sql, untilConverged } from '../../../../lab/cluster/look.ts';
 import { sharedDisk } from '../../../../lab/cluster/shared-disk.ts';
-import { giveRoomBack, leaveFree, scratchLeftOn, verifiesOnTheDataVolume } from '../../../support/journey/scratch.ts';
+import {
+  giveRoomBack,
+  leaveFree,
+  scratchLeftOn,
+  verifiesOnTheDataVolume,
+} from '../../../support/journey/scratch.ts';
 import { operate, stepsWith } from '../../../support/journey/steps.ts';
 
 const patiently = { timeout: 180_000, interval: 1_000 };
 const target = '/srv/backups';
-const backup = (more: string) => `      backup: { target: ${target}, scratch: data-volume, verify: 7d, ${more} }\n`;
+const backup = (more: string) =>
+  `      backup: { target: ${target}, scratch: data-volume, verify: 7d, ${more} }\n`;
 
 const mysql = {
-  yaml: withoutOrchestrator(agentYaml.replace('profile: mysql\n', `profile: mysql\n    options:\n${backup('every: 24h')}`)),
+  yaml: withoutOrchestrator(
+    agentYaml.replace('profile: mysql\n', `profile: mysql\n    options:\n${backup('every: 24h')}`),
+  ),
   user: 'mysql',
   unit: 'mysql',
   timers: ['hostkeel-backup', 'hostkeel-proof'],
@@ -72,7 +87,9 @@ export const dataVolumeScenario = (server: keyof typeof servers): void => {
 
   step('makes a backup and verifies it, or says that it lacks the room', async () => {
     await sql(host, fill);
-    await sh(timers.map((name) => `systemctl stop ${name}.timer; systemctl start ${name}.service`).join('; '));
+    await sh(
+      timers.map((name) => `systemctl stop ${name}.timer; systemctl start ${name}.service`).join('; '),
+    );
     await expect.poll(async () => (await sh(`agent ${backUp}`)).code, patiently).toBe(0);
     await verifiesOnTheDataVolume(host);
   });
@@ -85,7 +102,10 @@ export const dataVolumeScenario = (server: keyof typeof servers): void => {
 
   step('ends a verification when the room shrinks', async () => {
     const { code, stderr } = await whileVerifying(`${leaveFree(host, 20)}; kill -CONT $pid`);
-    expect({ code, stderr }).toMatchObject({ code: 69, stderr: expect.stringContaining('a fifth of it stays free') });
+    expect({ code, stderr }).toMatchObject({
+      code: 69,
+      stderr: expect.stringContaining('a fifth of it stays free'),
+    });
     expect(await scratchLeftOn(host)).toBe('');
     await giveRoomBack(host);
   });
@@ -111,7 +131,9 @@ export const dataVolumeScenario = (server: keyof typeof servers): void => {
     await sh(timers.map((name) => `systemctl start ${name}.service`).join('; '));
     const status = async () => (await agent(host, 'status', '--format', 'text')).stdout;
     const lack = server === 'mysql' ? 'no backup can be made' : 'could not be verified';
-    await expect.poll(status, patiently).toMatch(new RegExp(`${lack}.*the data volume.*enlarge the volume to`));
+    await expect
+      .poll(status, patiently)
+      .toMatch(new RegExp(`${lack}.*the data volume.*enlarge the volume to`));
     await giveRoomBack(host);
   });
 
@@ -120,8 +142,15 @@ export const dataVolumeScenario = (server: keyof typeof servers): void => {
     const owners = async () => (await sh(`find ${path} -printf '%u:%g\\n' | sort -u`)).stdout;
     const before = await owners();
     // As after a new root: the data has the ids of the old image, which are now another account's, and mount-volume.sh has set the top.
-    await host.run(['sh', '-ec', `systemctl stop hostkeel; systemctl stop ${unit}
-      chown -hR --from=${user} daemon ${path}; chown -hR --from=:${user} :daemon ${path}; chown ${user}: ${path}`], { timeoutMs: 300_000 });
+    await host.run(
+      [
+        'sh',
+        '-ec',
+        `systemctl stop hostkeel; systemctl stop ${unit}
+      chown -hR --from=${user} daemon ${path}; chown -hR --from=:${user} :daemon ${path}; chown ${user}: ${path}`,
+      ],
+      { timeoutMs: 300_000 },
+    );
     expect(await owners()).toContain('daemon:daemon');
     await host.powerOff();
     await host.boot('started');

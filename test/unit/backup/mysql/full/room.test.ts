@@ -58,7 +58,8 @@ it('leaves a fifth of the data volume free, and names a size that would do', asy
   await checkRoom(backup, { ...room(62), volume });
   const refusal = await checkRoom(backup, { ...room(60), volume }).catch((error: unknown) => error);
   expect(refusal).toMatchObject({
-    message: 'backup a needs 41 GiB, and the data volume /var/lib/mysql has 60 GiB free, of which 21 GiB must stay free',
+    message:
+      'backup a needs 41 GiB, and the data volume /var/lib/mysql has 60 GiB free, of which 21 GiB must stay free',
     remedy: 'enlarge the volume to 108 GiB, or name another: --into DIR',
   });
   const total = 108 * 0.97 * GiB;
