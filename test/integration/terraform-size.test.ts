@@ -102,15 +102,17 @@ describe("a volume's speed", { timeout }, () => {
     expect(await reader.groups.hosts('orders')).toEqual(hosts);
   });
 
-  it('is refused beyond the limits of gp3, with the value that would do', async () => {
-    const errorsOf = async (flags: string) => (await plan(flags)).errors.join();
-    const slow = await errorsOf('-var data_throughput=2001 -var data_iops=2999');
-    expect(slow).toContain('from 125 to 2000 MiB/s');
-    expect(slow).toContain('from 3000 to 80000');
-    const ratios = await errorsOf('-var data_throughput=2000 -var data_iops=7000 -var data_gb=10');
-    expect(ratios).toContain('(data_iops) to 8000');
-    expect(ratios).toContain('(data_gb) to 14');
-    expect(await errorsOf('-var data_throughput=2000 -var data_iops=80000')).toBe('');
+  it.for([
+    ['-var data_throughput=2001 -var data_iops=9000', 'from 125 to 2000 MiB/s'],
+    ['-var data_iops=2999', 'from 3000 to 80000'],
+    ['-var data_throughput=2000', '(data_iops) to 8000'],
+    ['-var data_iops=7000 -var data_gb=10', '(data_gb) to 14'],
+  ] as const)('is refused with %s', async ([flags, error]) => {
+    expect((await plan(flags)).errors.join()).toContain(error);
+  });
+
+  it('can be the most that gp3 has', async () => {
+    expect((await plan('-var data_throughput=2000 -var data_iops=80000')).errors).toEqual([]);
   });
 });
 

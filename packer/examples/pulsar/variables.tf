@@ -73,6 +73,11 @@ variable "root_gb" {
   type        = number
   default     = 32
   description = "The size of each host's root volume, in GiB. With image_rollout = \"root-volume\", it must be that of the image."
+
+  validation {
+    condition     = var.root_gb >= 16 && var.root_gb <= 65536 && var.root_gb % 1 == 0
+    error_message = "root_gb must be a whole number from 16, the size of Packer's images, to 65536."
+  }
 }
 
 variable "cloudwatch" {

@@ -76,7 +76,7 @@ resource "aws_launch_template" "this" {
 
   lifecycle {
     precondition {
-      condition     = length(yamlencode(local.cloud_config)) <= 16000
+      condition     = length("#cloud-config\n${yamlencode(local.cloud_config)}") <= 16384
       error_message = "The user data has ${length(yamlencode(local.cloud_config))} characters, and EC2 takes 16 KiB. Put large files, such as a clone's SQL, into the image."
     }
     precondition {

@@ -160,11 +160,6 @@ variable "root_gb" {
   type        = number
   default     = 32
   description = "The size of the root volume, which is deleted with its instance."
-
-  validation {
-    condition     = var.root_gb >= 16 && var.root_gb <= 65536 && var.root_gb % 1 == 0
-    error_message = "root_gb must be a whole number from 16 to 65536 GiB."
-  }
 }
 
 variable "root_throughput" {

@@ -4,6 +4,11 @@ variable "root_gb" {
   type        = number
   default     = null
   description = "The size of each host's root volume, in GiB. Without it, data_gb and 16 more. With less, temporary copies go to the data volume."
+
+  validation {
+    condition     = var.root_gb == null ? true : var.root_gb >= 16 && var.root_gb <= 65536 && var.root_gb % 1 == 0
+    error_message = "root_gb must be a whole number from 16, the size of Packer's images, to 65536."
+  }
 }
 
 locals {

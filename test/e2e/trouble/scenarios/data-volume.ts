@@ -119,6 +119,12 @@ export const dataVolumeScenario = (server: keyof typeof servers): void => {
       await host.run(['systemctl', 'restart', unit], { timeoutMs: 300_000 });
       expect(await sql(host, databases)).toBe(before);
     }
+    // MySQL's backup would remove the copy first.
+    if (server !== 'mysql') {
+      await operate(host, backUp);
+      await operate(host, 'restore --into /srv/restored');
+      expect(await host.run(['find', '/srv/restored', '-path', '*/lost+found/*'])).toBe('');
+    }
     expect(await scratchLeftOn(host)).not.toBe('');
     await operate(host, 'resume');
     await expect.poll(() => scratchLeftOn(host), patiently).toBe('');
