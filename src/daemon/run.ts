@@ -54,7 +54,7 @@ import { hookIntakeOf, roleHooksOf } from './roles.ts';
 import { ConfigurationWatch, type ConfigurationWatchDeps } from './rollout/watch.ts';
 import { RootReplacement, type RootReplacementDeps } from './root/replacement.ts';
 import { DataSize } from './status/data-size.ts';
-import { ImageCheck, imageCheckFile } from './status/image.ts';
+import { ImageCheck, imageBuiltAt, imageCheckFile } from './status/image.ts';
 import { type OverviewReader, type OverviewReaderDeps, overviewViewOf } from './status/overview.ts';
 import type { ViewDeps } from './status/view.ts';
 import { type Notify, Supervision } from './systemd/notify.ts';
@@ -262,6 +262,7 @@ export const runDaemon = async (deps: DaemonDeps, signal: AbortSignal): Promise<
     board,
     wakeups,
     image,
+    imageBuiltAt: imageBuiltAt(paths.root),
     guard,
     switchesTo,
     notices,
