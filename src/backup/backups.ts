@@ -40,6 +40,21 @@ export interface BackupRequest {
   readonly doing: Doing;
 }
 
+export interface CloneRequest {
+  /** The value of `agent restore --begin`. */
+  readonly which: string;
+  readonly into: string;
+  readonly doing: Doing;
+}
+
+/** The verbs of a service that has the option `clone`. */
+export interface Cloning {
+  /** For the agent: fetches the first data. */
+  begin(request: CloneRequest): Promise<void>;
+  /** For `agent doctor`: says what it would begin with. Undefined once the service has data. */
+  probe(): Promise<string | undefined>;
+}
+
 export interface RestoreRequest {
   /** A prefix of a backup's id; undefined for the newest. */
   readonly id: string | undefined;

@@ -3,7 +3,7 @@ import { openAgent } from '../daemon/wiring/open.ts';
 import type { BoundService } from '../engine/profile/bind.ts';
 import { didYouMean } from '../lib/suggest.ts';
 import { OperatorError } from '../model/errors.ts';
-import type { BackupOptions, Backups } from './backups.ts';
+import type { BackupOptions, Backups, Cloning } from './backups.ts';
 
 type Candidate = Pick<BoundService, 'name' | 'backup' | 'repository'>;
 
@@ -52,4 +52,26 @@ export const openBackups = async (options: BackupOptions, wanted: string | undef
   return found === undefined
     ? (await import('./mysql/index.ts')).mysqlBackups(options)
     : (await import('./pgbackrest/index.ts')).pgbackrestBackups(options, ...found);
+};
+
+/** MySQL's agent names no service. */
+export const openCloning = async (options: BackupOptions, wanted: string | undefined): Promise<Cloning> => {
+  const opened = await openAgent({ paths: options.paths, env: options.env });
+  const { services } = await opened.agent.assembly(options.signal);
+  const found = services.find(({ name, clone }) =>
+    wanted === undefined ? clone?.kind === 'mysql' : name === wanted,
+  );
+  if (found?.clone === undefined)
+    throw new OperatorError('config', 'the service has no option clone', 'set it, and reload the agent');
+  const { name: service, clone, repository } = found;
+  if (clone.kind === 'mysql') {
+    const { cloneHere, probeOrigin } = await import('./mysql/jobs/clone.ts');
+    return {
+      begin: (request) => cloneHere({ ...options, ...request, service }, clone),
+      probe: () => probeOrigin(options, clone),
+    };
+  }
+  const { cloneHere, probeOrigin } = await import('./pgbackrest/jobs/clone.ts');
+  const job = { options, opened, service, clone, repository };
+  return { begin: (request) => cloneHere(job, request), probe: () => probeOrigin(job) };
 };

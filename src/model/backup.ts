@@ -91,13 +91,22 @@ export interface Begin {
   readonly moment?: number;
 }
 
+const beginsClone = 'clone of ';
+
+/** Stands in the place of a backup's id. `fingerprint` changes with the option, so that a corrected one starts the work again. */
+export const cloneBegin = (of: string, fingerprint: string): string => `${beginsClone}${of} (${fingerprint})`;
+
+export const isCloneBegin = (which: string): boolean => which.startsWith(beginsClone);
+
 /** Describes a value of `begin` for messages. */
 export const describeBegin = (text: string): string =>
   text === sourceBegin
     ? 'the source'
-    : text.startsWith('latest')
-      ? `the newest backup${text.slice('latest'.length)}`
-      : `backup ${text}`;
+    : isCloneBegin(text)
+      ? "the origin's backup"
+      : text.startsWith('latest')
+        ? `the newest backup${text.slice('latest'.length)}`
+        : `backup ${text}`;
 
 /** Describes a target for messages and reports. */
 export const describeTarget = (target: BackupTarget): string =>

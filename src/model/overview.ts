@@ -1,5 +1,6 @@
 /** The overview of a cluster, which `agent status` prints first and the web page draws. */
 
+import type { CloneRecord } from './clone.ts';
 import type { ScheduledRestart } from './maintenance.ts';
 import type { Notice } from './notice.ts';
 import type { SourceStatus } from './source.ts';
@@ -185,6 +186,8 @@ export interface Overview {
   readonly backlog?: OverviewBacklog;
   /** The cluster is a standby: read-only, and following this server. */
   readonly source?: SourceStatus;
+  /** The data began as that of another cluster. */
+  readonly clone?: CloneRecord;
   /** If any host reports the option source: those that do not. */
   readonly withoutSource?: readonly string[];
   /** A failover or a switchover is under way. */

@@ -33,6 +33,9 @@ export interface Repository {
 
 export const repositoryFolderOf = (name: string): string => `pgbackrest/${name}/repo1`;
 
+/** The commands of pgBackRest that a clone may run on its origin's repository. None writes there. */
+export const readingCommands = ['info', 'repo-ls', 'repo-get', 'restore', 'archive-get'] as const;
+
 /** Tells two repositories apart, also where only the S3 server differs. */
 export const locationOf = ({ target, folder }: Repository): string =>
   `${describeTarget(target)}/${folder}${target.kind === 's3' && target.endpoint ? ` on ${target.endpoint}` : ''}`;

@@ -36,7 +36,7 @@ const isHardened = ({ config }: ProfileInput<unknown>, { roles, state }: Facts):
   const { options } = mysqlOptionsIn(config);
   const record = lastKnown(roles)?.value;
   if (options === undefined) return false;
-  const bringsData = options.adopt || options.backup?.begin !== undefined;
+  const bringsData = options.adopt || (options.clone ?? options.backup?.begin) !== undefined;
   // After a rewind the record is empty, although the cluster is not new.
   const isRewinding = record?.writers.length === 0 && rewoundNote().whole(state) !== undefined;
   if (asksForTls(options.tls)) return true;

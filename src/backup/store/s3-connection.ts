@@ -1,7 +1,9 @@
 /** Creates the S3 client for one bucket. It retries through network failures, and is loaded only when a backup needs it. */
+import { reveal } from '../../host/reveal.ts';
 import { isFields } from '../../lib/json.ts';
 import type { BackupTarget } from '../../model/backup.ts';
 import { OperatorError, ProviderError } from '../../model/errors.ts';
+import type { Credential } from '../../model/secret.ts';
 import type { IamAction } from '../../providers/aws/actions.ts';
 import { type Environment, endpointOf } from '../../providers/aws/endpoint.ts';
 import { isTransient, toProviderError } from '../../providers/aws/errors.ts';
@@ -14,6 +16,7 @@ export interface S3Options {
   readonly region: string | undefined;
   readonly env: Environment;
   readonly patience?: S3RetryPolicy;
+  readonly login?: Credential | undefined;
 }
 
 const silent = { trace() {}, debug() {}, info() {}, warn() {}, error() {} };
@@ -42,7 +45,7 @@ const signByChecksum = (request: unknown): void => {
     Object.assign(headers, { 'x-amz-content-sha256': 'UNSIGNED-PAYLOAD' });
 };
 
-export const connect = async ({ target, region, env, patience = usual }: S3Options) => {
+export const connect = async ({ target, region, env, login, patience = usual }: S3Options) => {
   const sdk = await import('../../providers/aws/clients/s3.ts');
   const found = region ?? env.AWS_REGION ?? env.AWS_DEFAULT_REGION ?? 'us-east-1';
   const other = target.endpoint ?? env.AWS_ENDPOINT_URL_S3 ?? env.AWS_ENDPOINT_URL;
@@ -50,6 +53,7 @@ export const connect = async ({ target, region, env, patience = usual }: S3Optio
   const client = new sdk.S3Client({
     region: found,
     followRegionRedirects: true,
+    ...(login && { credentials: { accessKeyId: login.username, secretAccessKey: reveal([login.password]) } }),
     retryStrategy: retries,
     logger: silent,
     requestHandler: { ...timeouts, ...agentsFor(env), logger: silent },

@@ -18,7 +18,7 @@ import { packageProbes } from '../doctor/packages.ts';
 import { metadataProbe, rootProbe } from '../doctor/privileges.ts';
 import { insideProbes, probesFor } from '../doctor/probes.ts';
 import { storedProbe } from '../doctor/stored.ts';
-import { backupsOf } from './with-backups.ts';
+import { backupsOf, cloningOf } from './with-backups.ts';
 
 const timeoutMs = 15_000;
 
@@ -55,6 +55,15 @@ const backupProbe = (
   },
 });
 
+const originProbe = (ctx: CommandContext, service: string): Probe => ({
+  subject: `origin of ${service}`,
+  needs: ['credentials'],
+  ask: async (signal) => ({
+    outcome: 'ok',
+    found: (await (await cloningOf({ ...ctx, signal }, service)).probe()) ?? 'not read: this host has data',
+  }),
+});
+
 /** The cloud's probes need an assembly, which needs the host's identity. If that fails, it is reported as the problem. */
 const probesOf = async (
   opened: Awaited<ReturnType<typeof openAgent>>,
@@ -88,6 +97,7 @@ const probesOf = async (
           ]
         : []),
       ...confinementProbes(adapters, agent.config, ctx.paths),
+      ...services.flatMap(({ name, clone }) => (clone ? [originProbe(ctx, name)] : [])),
       ...services.flatMap(({ name, repository }) =>
         repository ? [backupProbe(ctx, name, { subject: `backups of ${name}`, needs: [] })] : [],
       ),

@@ -1,5 +1,6 @@
 /** `agent restore [--from ID] [--to END] --into DIR | --table NAME`: restores a backup into a separate directory, or some of its tables. */
 
+import { isCloneBegin } from '../../model/backup.ts';
 import type { Exit } from '../../model/errors.ts';
 import { sourceBegin } from '../../model/source.ts';
 import { UsageError } from '../../model/usage-error.ts';
@@ -15,7 +16,7 @@ import {
   valued,
 } from '../command.ts';
 import { toOf, toOption } from './to-option.ts';
-import { backupsOf, doingOf, emitShown } from './with-backups.ts';
+import { backupsOf, cloningOf, doingOf, emitShown } from './with-backups.ts';
 
 const loadTables = async (ctx: CommandContext, tables: readonly string[]): Promise<Exit> => {
   const { options } = ctx;
@@ -66,7 +67,7 @@ export const command: Command = {
     valued(
       'begin',
       'ID',
-      'used by the agent: fetch the backup that a new cluster starts from (backup.begin)',
+      'used by the agent: fetch the backup that a new cluster starts from (backup.begin, clone)',
     ),
     flag('dry-run', 'only show the plan'),
     valued('from', 'ID', 'the id of the backup, or a prefix of it; default the newest'),
@@ -109,8 +110,12 @@ export const command: Command = {
       await (await import('../../moving-in/mysql/begin.ts')).beginFromSource({ ...ctx, into });
       return 'ok';
     }
-    const backups = await backupsOf(ctx);
     const doing = doingOf(ctx);
+    if (which !== undefined && isCloneBegin(which)) {
+      await (await cloningOf(ctx)).begin({ which, into, doing });
+      return 'ok';
+    }
+    const backups = await backupsOf(ctx);
     if (which !== undefined || isJoining) {
       await (which === undefined ? backups.join({ into }) : backups.begin({ which, into, doing }));
       return 'ok';

@@ -1,5 +1,5 @@
 /** What the commands for backups share. */
-import type { Backups, Doing, Shown } from '../../backup/backups.ts';
+import type { Backups, Cloning, Doing, Shown } from '../../backup/backups.ts';
 import { styled } from '../../lib/style.ts';
 import type { Exit } from '../../model/errors.ts';
 import type { CommandContext } from '../command.ts';
@@ -10,6 +10,11 @@ export const backupsOf = async (
   ctx: CommandContext,
   service = optionText(ctx.options, 'service'),
 ): Promise<Backups> => (await import('../../backup/open.ts')).openBackups(ctx, service);
+
+export const cloningOf = async (
+  ctx: CommandContext,
+  service = optionText(ctx.options, 'service'),
+): Promise<Cloning> => (await import('../../backup/open.ts')).openCloning(ctx, service);
 
 export const doingOf =
   (ctx: CommandContext): Doing =>

@@ -74,6 +74,26 @@ const sourceBucketOf = ({ name }: BoundService, config: Json): readonly Bucket[]
   return [{ name: found.bucket, folders, removes: false, readOnly: true }];
 };
 
+const originBucketOf = ({ name, clone }: BoundService, config: Json): readonly Bucket[] => {
+  const option = (key: string) => String(valueAt(config, ['services', name, 'options', 'clone', key]));
+  const found = splitBucket(option('from'));
+  if (clone?.from.kind !== 's3' || clone.from.endpoint !== undefined || found === undefined) return [];
+  const top = found.prefix === '' ? '' : `${found.prefix}/`;
+  const isMysql = clone.kind === 'mysql';
+  const folders = (isMysql ? [folderOf, logFolderOf] : [repositoryFolderOf]).map(
+    (of) => top + of(option('of')),
+  );
+  return [
+    {
+      name: found.bucket,
+      folders,
+      removes: false,
+      readOnly: true,
+      neighbours: isMysql ? top : `${top}pgbackrest/`,
+    },
+  ];
+};
+
 const dnsNameOf = (services: readonly BoundService[], config: Json): DnsName | undefined => {
   const service = services.find(({ dnsName }) => dnsName !== undefined);
   if (service === undefined) return undefined;
@@ -131,6 +151,9 @@ const notesOn = (
     ...(has('SendMetrics')
       ? ['a host can send metrics for any cluster of its namespace: IAM cannot limit dimensions']
       : []),
+    ...(Statement.some(({ Sid }) => Sid.startsWith('ReadOriginBackups'))
+      ? ["if the origin's bucket is in another account, its policy must allow these hosts the same"]
+      : []),
     ...(has('StoreBackups')
       ? ['a host can overwrite backups: give the bucket versioning or Object Lock']
       : []),
@@ -183,6 +206,7 @@ const namesOf = (
     buckets: bound.flatMap((service) => [
       ...bucketOf(service, value, cluster.name),
       ...sourceBucketOf(service, value),
+      ...originBucketOf(service, value),
     ]),
     groups: groups ?? (group === undefined || groupTags ? undefined : [group]),
     region,

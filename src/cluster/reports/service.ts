@@ -1,5 +1,7 @@
 /** The fields that any service may publish. Pure. */
+
 import * as z from 'zod';
+import { cloneRecordSchema } from '../../model/clone.ts';
 import { field } from '../../model/fields.ts';
 import { declareReport } from '../../model/report.ts';
 export const serviceReport = declareReport('Any service', {
@@ -16,6 +18,9 @@ export const serviceReport = declareReport('Any service', {
     .string()
     .nullable()
     .describe('changes when its data is recreated, so that tasks run again; null while unknown'),
+  clone: cloneRecordSchema.describe(
+    'its data began as that of another cluster: which, when, and what was turned off',
+  ),
   keysPending: field.flag('it does not use the present values of the secret yet, so a rotation waits'),
   pendingLogins: field.list('the declared users that cannot log in yet; dependent services wait for them'),
   userKeys: field.list("the keys of the secret that hold the logins of MySQL's declared users"),

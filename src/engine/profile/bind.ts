@@ -9,6 +9,7 @@ import { profileOf } from '../../config/profiles.ts';
 import type { ArbiterView, Unblocked, UnblockRequest } from '../../model/arbiter.ts';
 import type { BackupSettings } from '../../model/backup.ts';
 import type { CallContext } from '../../model/call.ts';
+import type { Clone } from '../../model/clone.ts';
 import type { AgentConfig } from '../../model/config.ts';
 import type { DnsName } from '../../model/dns.ts';
 import type { DrillSettings } from '../../model/drill.ts';
@@ -146,6 +147,8 @@ export interface BoundService {
   readonly loaded?: () => readonly LoadedTree[];
   /** The backup settings, if the service's data is backed up. */
   readonly backup?: BackupSettings | undefined;
+  /** Set if the service begins with the backups of another. */
+  readonly clone?: Clone | undefined;
   /** The pgBackRest repository, if the service has one. */
   readonly repository?: Repository | undefined;
   /** Returns the settings that `agent drill` needs; empty if the service takes no part in a failover. */
@@ -236,6 +239,7 @@ const bound = <Options, Observed>(
     sqlAccess: async (host, ports, ctx) => profile.sqlAccess?.(whole.input, host, ports, ctx),
     loaded: () => profile.loaded?.(whole.input) ?? [],
     backup: profile.data?.backup?.(whole.input),
+    clone: profile.data?.clone?.(whole.input),
     repository: profile.data?.repository?.(whole.input),
     drains: profile.data?.isDrained !== undefined,
     observe: async (base, ports, ctx) => {

@@ -11,6 +11,7 @@ import type { Templating } from '../../config/profiles.ts';
 import type { ArbiterView, Unblocked, UnblockRequest } from '../../model/arbiter.ts';
 import type { BackupSettings } from '../../model/backup.ts';
 import type { CallContext } from '../../model/call.ts';
+import type { Clone } from '../../model/clone.ts';
 import type { AgentConfig } from '../../model/config.ts';
 import type { DnsName } from '../../model/dns.ts';
 import type { DrillSettings } from '../../model/drill.ts';
@@ -215,6 +216,8 @@ export interface DataOperations<Options, Observed> {
   readonly donorCommand?: PureOperation<Options, Observed, readonly string[] | undefined>;
   /** Returns the backup settings; undefined if no backup is configured. Pure. */
   readonly backup?: (input: ProfileInput<Options>) => BackupSettings | undefined;
+  /** Returns what the job that makes a clone needs; undefined without the option `clone`. Pure. */
+  readonly clone?: (input: ProfileInput<Options>) => Clone | undefined;
   /** Returns the repository of a service that pgBackRest backs up. Pure. */
   readonly repository?: (input: ProfileInput<Options>) => Repository | undefined;
   /**

@@ -35,8 +35,10 @@ export interface Bucket {
   readonly folders: readonly string[];
   /** Old backups are removed by the hosts themselves. */
   readonly removes: boolean;
-  /** The backups of a standby's source. */
+  /** The backups of a standby's source, or of a clone's origin. */
   readonly readOnly?: true;
+  /** For a clone's origin: the prefix below which each cluster has a folder. */
+  readonly neighbours?: string;
 }
 
 interface Scope {
@@ -121,8 +123,12 @@ const bucketArn = ({ region = '*', buckets = [] }: PolicyNames): string =>
   `arn:${partitionOf(region).name}:s3:::${buckets[0]?.name ?? '*'}`;
 const inFolders = ({ buckets = [] }: PolicyNames): readonly string[] =>
   (buckets[0]?.folders ?? ['*']).map((folder) => `${folder}/*`);
+const filesSid = ({ buckets: [bucket] = [] }: PolicyNames): string => {
+  if (bucket?.readOnly !== true) return 'StoreBackups';
+  return bucket.neighbours === undefined ? 'ReadSourceBackups' : 'ReadOriginBackups';
+};
 const files = (names: PolicyNames): Scope => ({
-  Sid: names.buckets?.[0]?.readOnly ? 'ReadSourceBackups' : 'StoreBackups',
+  Sid: filesSid(names),
   Resource: inFolders(names).map((folder) => `${bucketArn(names)}/${folder}`),
 });
 const reviewBucket = (names: PolicyNames): Scope => ({ Sid: 'ReviewBucket', Resource: bucketArn(names) });
@@ -271,6 +277,15 @@ const encryptBackups = (names: PolicyNames): Statement => ({
   }),
 });
 
+/** It shows only the names of folders, which the error for a mistyped origin offers. */
+const listNeighbours = (names: PolicyNames, prefix: string): Statement => ({
+  Sid: 'ListOriginNames',
+  Effect: 'Allow',
+  Action: ['s3:ListBucket'],
+  Resource: bucketArn(names),
+  Condition: { StringEquals: { 's3:prefix': prefix, 's3:delimiter': '/' } },
+});
+
 const encryptNotifications = (names: PolicyNames, topic: string): Statement => ({
   Sid: 'EncryptNotifications',
   Effect: 'Allow',
@@ -308,6 +323,7 @@ export const policyFor = (names: PolicyNames): Policy => {
     return [
       ...statementsOf(actions, own),
       { ...encryptBackups(own), ...(bucket.readOnly && { Action: ['kms:Decrypt' as const] }) },
+      ...(bucket.neighbours === undefined ? [] : [listNeighbours(own, bucket.neighbours)]),
     ].map((statement) => ({
       ...statement,
       Sid: `${statement.Sid}${n === 0 ? '' : n + 1}`,

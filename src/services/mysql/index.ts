@@ -2,6 +2,7 @@
 
 import { clusterPause } from '../../cluster/pause.ts';
 import { rewindReport } from '../../cluster/reports/rewind.ts';
+import { serviceReport } from '../../cluster/reports/service.ts';
 import type { Profile, ProfileInput } from '../../engine/profile/profile.ts';
 import { noStoreOf } from '../../failover/arbiter/store-outage.ts';
 import { standstillReport } from '../../failover/backlog/standstill.ts';
@@ -29,7 +30,7 @@ import { firstBackupStages, firstBackupUnit } from './backup/desired/first-backu
 import { leftCopyStages } from './backup/desired/left-copy.ts';
 import { logExpiryStages } from './backup/desired/log-expiry.ts';
 import { rewindStages } from './backup/desired/rewind.ts';
-import { backupOf } from './backup/options.ts';
+import { backupOf, cloneOf } from './backup/options.ts';
 import { check, isOpen, serving } from './checks.ts';
 import { withComparison } from './comparison/index.ts';
 import { contentStages } from './contents/desired/stages.ts';
@@ -109,6 +110,7 @@ export const publish = (observed: Observed): Published => {
   const { blank, executed, readOnly, version, replication } = server.value;
   return {
     ...always,
+    ...serviceReport.write({ clone: server.value.clone }),
     ...copiesReport.write({ watchedSince: observed.watchedSince }),
     ...standstillReport.write({ standstill: replication?.standstill?.cause }),
     ...serverReport.write({
@@ -245,6 +247,7 @@ const serverProfile: Profile<MysqlOptions, Observed> = {
   data: {
     donorCommand: ({ options }, _facts, observed) => donorCommand(options, observed),
     backup: ({ options }) => backupOf(options),
+    clone: ({ options }) => cloneOf(options),
     recovers: ({ options }, { roles, at }) =>
       isByAgents(options) ? known(clusterPause(roles, at) === undefined, at) : undefined,
   },

@@ -2,6 +2,7 @@
 
 import type { LogTail } from '../../binlog/tail.ts';
 import type { Standstill } from '../../failover/backlog/standstill.ts';
+import type { CloneRecord } from '../../model/clone.ts';
 import type { SecurityModule } from '../../model/confinement.ts';
 import type { CopyProgress } from '../../model/copy.ts';
 import type { Connections } from '../../model/mysql-connections.ts';
@@ -184,6 +185,8 @@ export interface ServerState {
   readonly semiSync?: SemiSyncState;
   /** The row of hostkeel.origin. Data of a cluster that a release up to 0.2.0 formed has none. */
   readonly origin?: Origin;
+  /** The row of hostkeel.clone. */
+  readonly clone?: CloneRecord;
   /** The expiry of binary logs in seconds; 0 for never. */
   readonly logExpiry?: number;
   /** max_binlog_size. */

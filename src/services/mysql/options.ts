@@ -7,6 +7,7 @@ import { parseSize } from '../../lib/quantity.ts';
 import type { AgentConfig } from '../../model/config.ts';
 import type { Elects } from '../../model/election.ts';
 import { docPage } from '../../model/remedies.ts';
+import { cloneDescription } from '../common/clone-option.ts';
 import { exporterOption } from '../common/exporter/option.ts';
 import { forecastsOption } from '../common/forecast/option.ts';
 import { absolute, port } from '../common/options.ts';
@@ -20,7 +21,8 @@ import { statisticsOption } from '../common/statistics.ts';
 import { tlsOption } from '../common/tls-option.ts';
 import { tuningOption } from '../common/tuning.ts';
 import { requirements } from './accounts/requirement.ts';
-import { backupProblems, backupSchema } from './backup/options.ts';
+import { cloneSchema } from './backup/clone-option.ts';
+import { backupProblems, backupSchema, problemsOfClone } from './backup/options.ts';
 import { compareOption } from './comparison/options.ts';
 import { declaredOptions } from './declared/options.ts';
 import { misreadProblem } from './settings/misread.ts';
@@ -140,6 +142,7 @@ export const optionsSchema = z.strictObject({
   backup: backupSchema
     .optional()
     .describe(`where agent backup stores all data (${docPage('mysql/backups')})`),
+  clone: cloneSchema.optional().describe(cloneDescription),
   compare: compareOption,
   source: sourceSchema
     .optional()
@@ -258,6 +261,7 @@ export const problemsOf = ({ service, options, config }: ProfileInput<MysqlOptio
   ...tlsProblems(options),
   ...sourceProblems(options),
   ...backupProblems(options),
+  ...problemsOfClone(options, config.cluster.name),
   ...backlogProblems(options, /^(loose_)?binlog_(commit_wait|group_commit_sync)_/),
   ...Object.entries(options.settings).flatMap(([key, value]) => {
     const problem = problemOf(key, value, config.host.memoryBytes);

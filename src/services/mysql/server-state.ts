@@ -2,7 +2,9 @@
 
 import type { ServicePorts } from '../../engine/profile/profile.ts';
 import type { Row } from '../../host/sql/port.ts';
+import { parseJson } from '../../lib/json.ts';
 import type { CallContext } from '../../model/call.ts';
+import { cloneRecordSchema } from '../../model/clone.ts';
 import { ledgerSql } from '../../model/drill-ledger.ts';
 import { connectionsQuestions, readConnections } from '../../model/mysql-connections.ts';
 import type { Text } from '../../model/secret.ts';
@@ -23,6 +25,7 @@ const tablesQuery: Text = [
 const ownQueries = {
   identity: 'SELECT cluster, incarnation FROM hostkeel.identity LIMIT 1',
   origin: 'SELECT defaults, adopted FROM hostkeel.origin LIMIT 1',
+  clone: 'SELECT record FROM hostkeel.clone LIMIT 1',
   drill: ledgerSql.isOver.join(''),
   account: 'SELECT purpose, username, tag, grants FROM hostkeel.account',
   login: loginSql.read,
@@ -93,6 +96,7 @@ export const readServerState = async (
   const rowsOf = (table: keyof typeof ownQueries) => answers[own.findIndex(([name]) => name === table)] ?? [];
   const [identity] = rowsOf('identity');
   const [origin] = rowsOf('origin');
+  const clone = cloneRecordSchema.safeParse(parseJson(text(rowsOf('clone')[0], 'record'))).data;
   const accounts = await withoutLostProbe(rowsOf('account').map(accountOf), async (q) =>
     (await ports.sql.query({ socket }, [q], ctx)).flat(),
   );
@@ -113,6 +117,7 @@ export const readServerState = async (
     ...(origin === undefined
       ? {}
       : { origin: { defaults: number(origin, 'defaults'), adopted: flag(origin, 'adopted') } }),
+    ...(clone && { clone }),
     ...(semiSync === undefined ? {} : { semiSync }),
     ...(flag(rowsOf('drill')[0], 'ended') ? { staleLedger: true } : {}),
     ...((earlier?.refusesHashes ?? validators.length > 0) && { refusesHashes: true }),

@@ -46,9 +46,12 @@ const withoutMarker = (input: Input, disk: Disk): DataOwnership => {
     return foreign(`${folder} holds data that this agent did not make: ${some}`, elsewhere);
   }
   if (disk.witness === undefined) return { kind: 'blank' };
+  const { backup, clone } = input.options;
+  const option = backup?.begin === undefined ? clone && 'clone' : 'backup.begin';
+  const anew = option === undefined ? 'with an empty database' : `as ${option} says`;
   const refusal = refuse(
     `${input.service} had its data in ${disk.witness}, and now there is none in ${data}`,
-    `mount its volume, move the data there, or restore a backup; to begin ${input.options.backup?.begin === undefined ? 'with an empty database' : 'as backup.begin says'}: rm ${witness}`,
+    `mount its volume, move the data there, or restore a backup; to begin ${anew}: rm ${witness}`,
   );
   return { kind: 'lost', refusal };
 };

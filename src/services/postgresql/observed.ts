@@ -17,8 +17,10 @@ export interface DataMarker extends Creation {
   readonly v: 1;
   readonly profile: 'postgresql';
   readonly service: string;
-  /** Differs for each initdb. */
+  /** Differs for each initdb and each clone. */
   readonly id: string;
+  /** Its `CloneRecord`. */
+  readonly clone?: unknown;
 }
 
 export const parseDataMarker = markerReader<DataMarker>(

@@ -5,6 +5,7 @@ import * as z from 'zod';
 import { managedByAgent } from '../../config/profiles.ts';
 import type { ProfileInput } from '../../engine/profile/profile.ts';
 import { docPage } from '../../model/remedies.ts';
+import { cloneDescription } from '../common/clone-option.ts';
 import { exporterOption } from '../common/exporter/option.ts';
 import { forecastsOption } from '../common/forecast/option.ts';
 import { memory, port } from '../common/options.ts';
@@ -18,6 +19,7 @@ import { statisticsOption } from '../common/statistics.ts';
 import { tlsOption, tlsSettingsOf } from '../common/tls-option.ts';
 import { tuningOption } from '../common/tuning.ts';
 import { backupSchema } from './backup/options.ts';
+import { cloneSchema } from './clone/options.ts';
 import { declaredOptions } from './declared/options.ts';
 import { sourceSchema } from './source/options.ts';
 
@@ -85,6 +87,7 @@ export const optionsSchema = z.strictObject({
     .describe('lines for postgresql.conf'),
   ...declaredOptions,
   backup: backupSchema.optional().describe('backups with pgBackRest; absent: none'),
+  clone: cloneSchema.optional().describe(cloneDescription),
   replication: z
     .boolean()
     .optional()

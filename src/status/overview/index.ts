@@ -12,6 +12,7 @@ import { docPage, restoreAccess } from '../../model/remedies.ts';
 import type { Outcome } from '../../model/verdict.ts';
 import { evaluateAlone } from './alone.ts';
 import { type Cause, type Finding, withCauses } from './causes.ts';
+import { withClone } from './clone.ts';
 import { evaluateConfiguration } from './configuration.ts';
 import { forecastsOn } from './forecasts.ts';
 import {
@@ -241,8 +242,7 @@ const aloneOverview = (
   };
 };
 
-export const overviewOf = (input: OverviewInput): Overview => {
-  const hosts = hostsOf(input);
+const evaluate = (input: OverviewInput, hosts: readonly Host[]): Overview => {
   const services = input.here === undefined ? [] : evaluateServices({ ...input.here, ...input.details });
   const self = hosts.find((host) => host.self);
   const warned = [
@@ -319,6 +319,11 @@ export const overviewOf = (input: OverviewInput): Overview => {
     ...(maintenance.length === 0 ? {} : { maintenance }),
     ...(remarks.length === 0 ? {} : { remarks }),
   };
+};
+
+export const overviewOf = (input: OverviewInput): Overview => {
+  const hosts = hostsOf(input);
+  return withClone(evaluate(input, hosts), hosts);
 };
 
 /** The overview before the first cycle has finished. `failure`: why that cycle failed. */

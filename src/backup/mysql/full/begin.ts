@@ -24,18 +24,23 @@ export interface Start {
   readonly steps: readonly Step[];
   /** A binary log was never stored, so the later ones cannot be replayed. */
   readonly isCut: boolean;
+  /** ms since 1970. `end`: the first second after all that leads on from the backup. `newest`: the last transaction of any log. */
+  readonly archive?: { readonly end: number | undefined; readonly newest: number };
+  /** The option `clone` has chosen it, and not `backup.begin`. */
+  readonly isClone?: boolean;
 }
 
 /** A log with no transaction before `moment` is not even fetched: it may be the damaged one. */
 const startOf = (
   { manifest }: CompleteBackup,
-  { steps, reach, missing }: ReplayRoute,
+  { steps, reach, missing, logs }: ReplayRoute,
   moment: number,
 ): Start => {
   const end = steps.findIndex(({ log }) => Date.parse(log.first) >= moment);
   const wanted = end < 0 ? steps : steps.slice(0, end);
   const isCut = missing !== undefined && wanted.length === steps.length && moment > (reach?.end ?? 0);
-  return { manifest, moment, steps: wanted, isCut };
+  const newest = logs.reduce((most, { last }) => Math.max(most, Date.parse(last)), 0);
+  return { manifest, moment, steps: wanted, isCut, archive: { end: reach?.end, newest } };
 };
 
 /** The start that reaches furthest. No log continues a backup with transactions that only a lost server had, so older ones are tried. */
@@ -126,18 +131,20 @@ export const chooseStart = async (
 };
 
 /**
- * The `backup.begin` value to suggest when a replay fails at `at` (ms since 1970): everything written earlier. If `at` is in
+ * The setting to suggest when a replay fails at `at` (ms since 1970): everything written earlier. If `at` is in
  * the second in which the backup ended, no time separates the two, so the backup alone is suggested.
  */
-const beginBefore = ({ manifest: { id, ended } }: Start, at: number): string => {
+const beginBefore = ({ manifest: { id, ended }, isClone }: Start, at: number): string => {
   const second = wholeSecond(at);
-  return second < Date.parse(ended) ? `${id} alone` : `${id} to ${showMoment(second).replace(' UTC', '')}`;
+  const moment = second < Date.parse(ended) ? undefined : showMoment(second).replace(' UTC', '');
+  if (isClone) return `clone.backup to ${id}, and clone.to to "${moment ?? 'backup'}"`;
+  return `backup.begin to "${id} ${moment === undefined ? 'alone' : `to ${moment}`}"`;
 };
 
 const stoppedAt = (start: Start, at: number, because: string): OperatorError =>
   new OperatorError(
     'failed',
-    `${because}; to begin with what was written before, set backup.begin to "${beginBefore(start, at)}"`,
+    `${because}; to begin with what was written before, set ${beginBefore(start, at)}`,
     `do so on all hosts, and reload their agents: ${reloadAgent}`,
   );
 

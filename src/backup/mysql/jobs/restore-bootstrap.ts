@@ -64,10 +64,17 @@ const roomIn = (directory: string): Room => ({
   remedy: 'free space there, or mount a larger disk',
 });
 
-const restoreHere = async (
+interface Place {
+  readonly into: string;
+  readonly joining?: boolean;
+  /** Works on the data once its logs are replayed. */
+  readonly finish?: (directory: string) => Promise<void>;
+}
+
+export const restoreHere = async (
   target: Target,
   start: Start,
-  { into, joining = false }: { readonly into: string; readonly joining?: boolean },
+  { into, joining = false, finish }: Place,
   progress: Progress,
   signal: AbortSignal,
 ): Promise<string> => {
@@ -104,6 +111,7 @@ const restoreHere = async (
   const replayed = await orBefore(start, () =>
     replayLogs(data, { ...replaying, kind: kind.logs, moment: start.moment }),
   );
+  await finish?.(data);
   await progress.say(preparing);
   const own = { directory: data, joining, sql: target.sql, signal };
   await kind.settle({ ...gtidStateAfter(start, replayed), ...own });

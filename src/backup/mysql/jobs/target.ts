@@ -1,16 +1,19 @@
 /** Opens the backup target that this host's configuration names, with what backup commands need to know about the host. */
+
 import { access, writeFile } from 'node:fs/promises';
 import { setPriority } from 'node:os';
 import { openAgent } from '../../../daemon/wiring/open.ts';
 import { type BackupSettings, defaultVerifyMs, folderOf } from '../../../model/backup.ts';
 import { poolBytesOf } from '../../../model/buffer-pool.ts';
 import { OperatorError, ProviderError } from '../../../model/errors.ts';
-import type { Secret } from '../../../model/secret.ts';
+import type { Secret, SecretBundle } from '../../../model/secret.ts';
 import type { BackupOptions } from '../../backups.ts';
 import type { BackupDisk, BackupLine, BackupReport } from '../../report/backup.ts';
 import { isAccessible } from '../../runner/tool.ts';
+import { foldersIn } from '../../store/folders.ts';
 import { openStore } from '../../store/index.ts';
 import { mountPointOf } from '../../store/mounts.ts';
+import { readOnly } from '../../store/read-only.ts';
 import { freeBytes } from '../../store/room.ts';
 import type { LogKind } from '../binlogs/kind.ts';
 import { backupKeysIn, type Keys } from '../codec/key.ts';
@@ -30,10 +33,15 @@ const askMs = 15_000;
 /** Backups get a lower CPU priority than the server and its agent. */
 export const niceness = 10;
 
-/** The backups of a standby's source cluster. */
+/** The backups of a standby's source, or of a clone's origin. They are only read. */
 export interface OtherBackups {
   readonly settings: BackupSettings | undefined;
   readonly cluster: string;
+  readonly region?: string | undefined;
+  /** The key of the secret that may have an access key for their bucket. */
+  readonly loginKey?: string;
+  /** Absent: they have this cluster's keys. */
+  readonly keysIn?: (bundle: SecretBundle) => Keys;
 }
 
 /** Undefined if the configuration names no backup target. */
@@ -44,7 +52,10 @@ export const findTarget = async ({ paths, env, signal }: BackupOptions, other?: 
   if (settings === undefined) return undefined;
   const ctx = { signal, deadlineMs: askMs };
   const identity = await ports.cloud.identify(ctx);
-  const store = await openStore(settings.target, { root: paths.root, region: identity.region, env });
+  const login = other?.loginKey && (await ports.secrets.bundle(ctx)).credentials[other.loginKey];
+  const place = { root: paths.root, region: other?.region ?? identity.region, env, ...(login && { login }) };
+  const whole = await openStore(settings.target, place);
+  const store = other === undefined ? whole : readOnly(whole);
   const catalog: BackupCatalog = { store, folder: folderOf(other?.cluster ?? config.cluster.name) };
   const { name: cluster } = config.cluster;
   const report = (backups: readonly BackupLine[]): BackupReport => ({
@@ -64,6 +75,8 @@ export const findTarget = async ({ paths, env, signal }: BackupOptions, other?: 
       if (settings.target.kind !== 'directory') return {};
       return { disk: { mount: await mountPointOf(store.where), freeBytes: await freeBytes(store.where) } };
     },
+    /** The names of the clusters that share the target. */
+    neighbours: () => foldersIn(settings.target, place, signal),
     sql: adapters.sql,
     host: { instance: identity.instance, machineId: adapters.machineId() },
     incarnationId: async (): Promise<IncarnationId> => ({
@@ -87,7 +100,7 @@ export const findTarget = async ({ paths, env, signal }: BackupOptions, other?: 
     secret: async (): Promise<Secret | undefined> =>
       (await ports.secrets.bundle(ctx)).credentials['backup-encryption']?.password,
     /** The keys for reading stored data, some of which may be older than the current key. */
-    keys: async (): Promise<Keys> => backupKeysIn(await ports.secrets.bundle(ctx)),
+    keys: async (): Promise<Keys> => (other?.keysIn ?? backupKeysIn)(await ports.secrets.bundle(ctx)),
   };
 };
 

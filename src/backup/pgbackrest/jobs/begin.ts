@@ -30,8 +30,8 @@ interface Wanted {
   readonly doing: (words: string) => void;
 }
 
-/** The marker in the data names the service that was backed up, which may have had another name. */
-export const claim = async (open: OpenRepository, directory: string): Promise<void> => {
+/** The marker in the data names the service that was backed up, which may have had another name. `more`: further fields to replace. */
+export const claim = async (open: OpenRepository, directory: string, more: object = {}): Promise<void> => {
   const { repository, service } = open;
   const path = join(directory, repository.server.marker);
   const marker: unknown = parseJson((await readFile(path, 'utf8').catch(ignoreMissing)) ?? '');
@@ -41,12 +41,21 @@ export const claim = async (open: OpenRepository, directory: string): Promise<vo
       'the backup is from a server that was not set up by the agent',
       'take its data with agent restore --into and pg_dump',
     );
-  await writeAsServer(open, path, `${JSON.stringify({ ...marker, service })}\n`);
+  await writeAsServer(open, path, `${JSON.stringify({ ...marker, ...more, service })}\n`);
+};
+
+/** Beside the data directory. */
+export const restoringName = '.hostkeel-restoring';
+
+export const putInPlace = async (open: OpenRepository, directory: string, into: string): Promise<void> => {
+  if (open.repository.isShared) await writeAsServer(open, join(dirname(into), restoredName), '');
+  await rename(directory, into);
+  await syncDirectory(dirname(into));
 };
 
 /** Restores into the data directory. False if there is no backup, so that a new database may be made. */
-const fill = async (open: OpenRepository, { begin, into, doing }: Wanted): Promise<boolean> => {
-  const directory = join(dirname(into), '.hostkeel-restoring');
+export const fill = async (open: OpenRepository, { begin, into, doing }: Wanted): Promise<boolean> => {
+  const directory = join(dirname(into), restoringName);
   await rm(directory, { recursive: true, force: true });
   const catalog = await openRepositoryCatalog(open);
   const newest = catalog.backups.at(-1);
@@ -65,25 +74,28 @@ const fill = async (open: OpenRepository, { begin, into, doing }: Wanted): Promi
   });
   const restore = { ...open, backup, timeline, to, directory, runtime: runtimeOf(open, 'begin'), doing };
   const { reached } = await restoreWith(restore, () => claim(open, directory).then(() => ({})));
-  if (open.repository.isShared) await writeAsServer(open, join(dirname(into), restoredName), '');
-  await rename(directory, into);
-  await syncDirectory(dirname(into));
+  await putInPlace(open, directory, into);
   doing(
     `${open.service} begins with backup ${backup.id}, up to ${reached.position}${reached.at ? ` of ${reached.at}` : ''}`,
   );
   return true;
 };
 
-export const beginFrom = (open: OpenRepository, wanted: Wanted): Promise<void> =>
+const misused = ({ repository }: OpenRepository): OperatorError =>
+  new OperatorError(
+    'usage',
+    `--begin is for the agent, and fills only ${repository.server.datadir}`,
+    'set backup.begin, or leave out --begin',
+  );
+
+/** Runs `filling` for the empty data directory. If that stays empty, a note tells the agent why. */
+export const answering = (
+  open: OpenRepository,
+  into: string,
+  filling: () => Promise<boolean>,
+): Promise<void> =>
   withServiceLock(open, 'begin', async () => {
-    const { begin, into } = wanted;
-    const { datadir } = open.repository.server;
-    if (into !== datadir || (begin !== beginEmpty && parseBegin(begin, isLabel) === undefined))
-      throw new OperatorError(
-        'usage',
-        `--begin is for the agent, and fills only ${datadir}`,
-        'set backup.begin, or leave out --begin',
-      );
+    if (into !== open.repository.server.datadir) throw misused(open);
     if ((await isAccessible(into)) && (await readdir(into)).length > 0)
       throw new OperatorError(
         'refused',
@@ -95,7 +107,7 @@ export const beginFrom = (open: OpenRepository, wanted: Wanted): Promise<void> =
     const writeAnswer = (more: Pick<BeginAnswer, 'refusal'>): Promise<void> =>
       writeNote(join(open.paths.runtime, answer), { ...run, ended: Date.now(), ...more });
     try {
-      if (!(await fill(open, wanted))) await writeAnswer({});
+      if (!(await filling())) await writeAnswer({});
     } catch (error) {
       const { exit, remedy } =
         error instanceof OperatorError ? error : ({ exit: 'failed', remedy: 'it is tried again' } as const);
@@ -103,3 +115,8 @@ export const beginFrom = (open: OpenRepository, wanted: Wanted): Promise<void> =
       throw error;
     }
   });
+
+export const beginFrom = async (open: OpenRepository, wanted: Wanted): Promise<void> => {
+  if (wanted.begin !== beginEmpty && parseBegin(wanted.begin, isLabel) === undefined) throw misused(open);
+  await answering(open, wanted.into, () => fill(open, wanted));
+};

@@ -6,6 +6,7 @@ import { parsed } from '../../../config/values.ts';
 import { clusterHasDefault } from '../../../failover/lossless/origin.ts';
 import { showDuration } from '../../../lib/quantity.ts';
 import { type BackupSettings, defaultVerifyMs, parseTarget } from '../../../model/backup.ts';
+import type { MysqlClone } from '../../../model/clone.ts';
 import type { RoleRecord } from '../../../model/roles.ts';
 import {
   archiveInterval,
@@ -19,8 +20,10 @@ import {
   text,
   verifyInterval,
 } from '../../common/backup-options.ts';
+import { cloneProblems, cloneSettingsOf } from '../../common/clone-option.ts';
 import { variableName } from '../settings/reserved.ts';
 import { bytesOf } from '../settings/sizes.ts';
+import type { CloneOption } from './clone-option.ts';
 
 const timeOfDay = (value: string): number | undefined => {
   const [, hours, minutes] = /^([01]\d|2[0-3]):([0-5]\d)$/.exec(value) ?? [];
@@ -111,6 +114,7 @@ interface Options {
   readonly buffer_pool_share: number;
   readonly settings: { readonly [variable: string]: string | number | boolean };
   readonly backup?: Backup | undefined;
+  readonly clone?: CloneOption | undefined;
 }
 
 type Backup = z.output<typeof backupSchema>;
@@ -184,11 +188,41 @@ export const verifyOf = (
     : undefined;
 };
 
+const serverOf = (options: Options): BackupSettings['server'] => {
+  const { dialect, socket, datadir } = options;
+  return { socket, datadir, dialect, ...poolOf(options) };
+};
+
+export const cloneOf = (options: Options): MysqlClone | undefined =>
+  options.clone && {
+    ...cloneSettingsOf(options.clone),
+    acceptsUnencrypted: options.clone.accept_unencrypted,
+    kind: 'mysql',
+    server: serverOf(options),
+  };
+
+export const problemsOfClone = (
+  {
+    clone,
+    backup,
+    source,
+    adopt,
+  }: Options & { readonly source?: object | undefined; readonly adopt: boolean },
+  cluster: string,
+): readonly string[] => {
+  if (clone === undefined) return [];
+  const rival = source === undefined ? adopt && 'adopt' : 'source';
+  return [
+    ...cloneProblems(clone, clone.of, backup && { target: backup.target, folder: cluster }, 'cluster.name'),
+    ...(rival ? [`clone: ${rival} gives the cluster its first data too: remove one of them`] : []),
+  ];
+};
+
 export const backupOf = (options: Options): BackupSettings | undefined => {
-  const { dialect, socket, datadir, backup } = options;
+  const { backup } = options;
   if (backup === undefined) return undefined;
   const { every, cron, at, ...place } = backup;
   const more = { ...(cron === undefined ? {} : { cron }), ...(at === undefined ? {} : { at }) };
   const schedule = every === undefined ? {} : { schedule: { every, ...more } };
-  return { ...place, ...schedule, server: { socket, datadir, dialect, ...poolOf(options) } };
+  return { ...place, ...schedule, server: serverOf(options) };
 };

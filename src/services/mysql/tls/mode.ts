@@ -14,6 +14,7 @@ interface Options {
   readonly tls?: TlsOption;
   readonly settings: Settings;
   readonly adopt: boolean;
+  readonly clone?: object | undefined;
   readonly backup?: { readonly begin?: string } | undefined;
 }
 
@@ -33,14 +34,14 @@ export const isRequiredBySettings = (settings: Settings): boolean =>
 
 /** Undefined if that depends on the record, and the record was never read. */
 export const tlsModeOf = (
-  { tls, settings, adopt, backup }: Options,
+  { tls, settings, adopt, backup, clone }: Options,
   record: RoleRecord | undefined,
 ): TlsMode | undefined => {
   const on = isRequiredBySettings(settings) ? 'require' : 'on';
   const { mode } = tlsSettingsOf(tls);
   if (mode !== undefined) return mode === 'on' ? on : mode;
   if (certificateSettings(settings).length > 0) return 'off';
-  return record && (isSecureByDefault(record, adopt || backup?.begin !== undefined) ? on : 'off');
+  return record && (isSecureByDefault(record, adopt || (clone ?? backup?.begin) !== undefined) ? on : 'off');
 };
 
 /** The same from a host's facts. After a rewind, or on a member, an empty record does not mean a new cluster. */

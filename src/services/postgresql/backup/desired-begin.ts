@@ -23,8 +23,13 @@ const countsMs = { least: 30_000, most: 600_000 };
 const isFresh = ({ began, ended }: BeginAnswer, now: number): boolean =>
   Math.abs(now - ended) < Math.min(Math.max(ended - began, countsMs.least), countsMs.most);
 
-const unitFile = ({ service, backup, server }: Backed): FileWant => {
-  const command = `restore --service ${service} --begin "${backup.begin ?? beginEmpty}" --into ${server.datadir}`;
+/** `begin`: the value of `agent restore --begin`. Absent: the repository is only asked whether it is empty. */
+interface Beginning extends Pick<Backed, 'service' | 'server'> {
+  readonly begin: string | undefined;
+}
+
+const unitFile = ({ service, begin, server }: Beginning): FileWant => {
+  const command = `restore --service ${service} --begin "${begin ?? beginEmpty}" --into ${server.datadir}`;
   const text = commandUnit(
     `fill the empty data directory of ${service} from its backups`,
     command,
@@ -33,21 +38,20 @@ const unitFile = ({ service, backup, server }: Backed): FileWant => {
   return { ...textFile(unitPathOf(unitOf(service)), text, 'the data directory is empty'), lasting: true };
 };
 
-/** The wants that hold back a new database. Empty when it may be made. `settings`: pgBackRest's file. */
+/** The wants that hold back a new database. Empty when it may be made. `settings`: pgBackRest's file, if there is one. */
 export const beginWants = (
-  backed: Backed,
-  settings: FileWant,
+  beginning: Beginning,
+  settings: readonly FileWant[],
   seen: BackupsSeen,
   now: number,
 ): readonly Want[] => {
-  const { service, backup } = backed;
+  const { service, begin } = beginning;
   const unit = unitOf(service);
-  const file = unitFile(backed);
-  const asked = fingerprintOf([settings, file]);
+  const file = unitFile(beginning);
+  const asked = fingerprintOf([...settings, file]);
   const { unit: state, answer: last } = seen.begin ?? {};
   const answer = last?.asked === asked ? last : undefined;
-  const until =
-    backup.begin === undefined ? 'the repository is read' : `${service} is restored (${backup.begin})`;
+  const until = begin === undefined ? 'the repository is read' : `${service} is restored (${begin})`;
   const failed = answer?.refusal === undefined ? '' : `the last try: ${answer.refusal.because}; `;
   const wait = waitFor('local', until, [unit], `${failed}see journalctl -u ${unit}`);
   if (state?.kind !== 'known' || !['inactive', 'failed'].includes(state.value.active)) return [wait];

@@ -4,6 +4,7 @@ import type { BaseFacts } from '../../../engine/profile/profile.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { backupUnitOf, locationOf } from '../../../model/repository.ts';
 import type { DesiredStage, PackageWant, Want } from '../../../model/want.ts';
+import { beginOfClone } from '../../common/clone-option.ts';
 import { textFile } from '../../common/desired-files.ts';
 import { sideStage } from '../../common/desired-stage.ts';
 import { timerRemoval, timerWants, unitPathOf } from '../../common/desired-timer.ts';
@@ -12,7 +13,7 @@ import { activeEpoch } from '../cluster/reports.ts';
 import type { Input } from '../options.ts';
 import { isPhysical } from '../standby/link.ts';
 import { archiveNotesOf } from './archive-script.ts';
-import { backedOf } from './backed.ts';
+import { backedOf, serverOf } from './backed.ts';
 import { beginFiles, beginWants, begunWants } from './desired-begin.ts';
 import { serverLeaves, serverRemoval, serverWants } from './desired-server.ts';
 import { archiveScriptFile, settingsWant } from './desired-settings.ts';
@@ -43,18 +44,21 @@ export const beforeCreating = (
   seen: BackupsSeen | undefined,
   create: readonly Want[],
 ): readonly Want[] => {
+  const { backup, clone } = input.options;
+  if ((backup ?? clone) === undefined) return create;
   const backed = backedOf(input);
-  if (backed === undefined) return create;
-  const settings = settingsWant(backed, facts);
-  if (settings.kind !== 'file') return [settings];
+  const own = backed && settingsWant(backed, facts);
+  if (own !== undefined && own.kind !== 'file') return [own];
+  const settings = own === undefined ? [] : [own];
+  const asked = clone === undefined ? backup?.begin : beginOfClone(clone, backup?.begin);
   // A physical standby's data comes from its source. A repository with backups may be the source's, and is refused.
-  const begin = beginOfRewind(facts) ?? (isPhysical(input) ? undefined : backed.backup.begin);
-  const backup = { ...backed.backup, begin };
-  const first = beginWants({ ...backed, backup }, settings, seen ?? { timers: [] }, facts.at.wall);
+  const begin = beginOfRewind(facts) ?? (isPhysical(input) ? undefined : asked);
+  const beginning = { service: input.service, server: serverOf(input), begin };
+  const first = beginWants(beginning, settings, seen ?? { timers: [] }, facts.at.wall);
   const isHeld = first.some(({ kind }) => kind === 'wait' || kind === 'refuse');
   return [
-    pgbackrest,
-    settings,
+    backup === undefined ? { ...pgbackrest, because: 'options.clone asks for it' } : pgbackrest,
+    ...settings,
     ...(isPhysical(input) ? first.map(forStandby) : first),
     ...(isHeld ? [] : create),
   ];
@@ -115,9 +119,10 @@ export const backupStages = (
     : stage('pgbackrest', [], seen.hasServer ? serverRemoval(input) : []);
   if (backed === undefined) {
     const keys: Want = { kind: 'absent', path: configPathOf(service, config), because: 'it holds keys' };
-    const wants = seen.timers.includes('backup')
-      ? [keys, ...timerRemoval(timerFilesOf(service, 'backup'))]
-      : [];
+    const wants = [
+      ...(input.options.clone === undefined ? [] : begunWants(service)),
+      ...(seen.timers.includes('backup') ? [keys, ...timerRemoval(timerFilesOf(service, 'backup'))] : []),
+    ];
     return [...stage('backups', [service], wants), ...server, ...proofs];
   }
   const wants = [
@@ -138,7 +143,10 @@ export const backupStages = (
 
 /** What `agent remove` takes away. The repository stays. */
 export const backupLeaves = ({ service, options, config }: Input) => {
-  if (options.backup === undefined) return { units: [], files: [] };
+  if (options.backup === undefined)
+    return options.clone === undefined
+      ? { units: [], files: [] }
+      : { units: [`${backupUnitOf(service, 'begin')}.service`], files: beginFiles(service) };
   const units = timers.flatMap((timer) =>
     ['timer', 'service'].map((end) => `${backupUnitOf(service, timer)}.${end}`),
   );

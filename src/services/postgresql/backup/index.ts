@@ -1,14 +1,17 @@
 /** Adds backups to the profile: their validation, stages, checks and files. */
 
 import { backupsReport } from '../../../cluster/reports/backups.ts';
+import { serviceReport } from '../../../cluster/reports/service.ts';
 import type { Profile } from '../../../engine/profile/profile.ts';
 import { backupPeersOf, publishTurn } from '../../../failover/members/backup-turn.ts';
+import { cloneRecordSchema } from '../../../model/clone.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { locationOf } from '../../../model/repository.ts';
 import { tlsMaterial } from '../../../tls/sources.ts';
 import { timed } from '../../common/check-verdict.ts';
 import { earlierIn } from '../../common/observe.ts';
 import { publishRewind } from '../../common/replication/rewind.ts';
+import { cloneOf, problemsOfClone } from '../clone/origin.ts';
 import { serverOf } from '../cluster/reports.ts';
 import type { Observed } from '../observed.ts';
 import type { PostgresqlOptions } from '../options.ts';
@@ -26,7 +29,11 @@ export const withBackups = (server: Postgresql): Postgresql => ({
   ...server,
   validate: (input) => {
     const backed = backedOf(input);
-    return [...server.validate(input), ...(backed ? backupProblems(backed, input.options.settings) : [])];
+    return [
+      ...server.validate(input),
+      ...(backed ? backupProblems(backed, input.options.settings) : []),
+      ...problemsOfClone(input),
+    ];
   },
   observe: async (input, base, ports, ctx) => {
     const { service, options, config } = input;
@@ -36,7 +43,13 @@ export const withBackups = (server: Postgresql): Postgresql => ({
     if (earlier !== undefined)
       return { ...(await server.observe(input, base, ports, ctx)), backups: earlier };
     // First, so that a restore that has ended is seen with its data.
-    const backups = await observeBackups(service, options.backup !== undefined, base.at, ports, ctx);
+    const backups = await observeBackups(
+      service,
+      (options.backup ?? options.clone) !== undefined,
+      base.at,
+      ports,
+      ctx,
+    );
     const tls =
       backedOf(input)?.isMember && (await tlsMaterial(certificateSourceOf(input), base, ports.files));
     return {
@@ -56,7 +69,9 @@ export const withBackups = (server: Postgresql): Postgresql => ({
       ),
     ],
   publish: (input, observed, facts) => {
-    const own = server.publish(input, observed, facts);
+    const marker = lastKnown(observed.disk)?.value.marker;
+    const clone = marker?.kind === 'ok' ? cloneRecordSchema.safeParse(marker.value.clone).data : undefined;
+    const own = { ...server.publish(input, observed, facts), ...serviceReport.write({ clone }) };
     const backed = backedOf(input);
     if (!backed?.isMember || takesNoBackups(input, facts)) return own;
     // A backup through a server that has yet to restart with them could only fail, or be cut short by that restart.
@@ -94,6 +109,7 @@ export const withBackups = (server: Postgresql): Postgresql => ({
   },
   data: {
     ...server.data,
+    clone: cloneOf,
     repository: (input) => {
       const backed = backedOf(input);
       return backed && repositoryOf(backed);

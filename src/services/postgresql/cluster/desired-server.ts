@@ -137,7 +137,7 @@ const creatingWants = (pass: Pass, create: readonly Want[]): readonly Want[] => 
     ),
     ...create,
   ];
-  if (input.options.backup === undefined) return blank;
+  if ((input.options.backup ?? input.options.clone) === undefined) return blank;
   const voters = decideVoters(facts, input.config);
   if (voters.kind === 'refuse') return [voters];
   if (voters.kind === 'claim') return createEntry(pass.stage, voters, voters.because);

@@ -1,4 +1,4 @@
-/** Has one voter make the first backup after a rewind, with or without a schedule. Pure. */
+/** Has one voter make the first backup of a clone or after a rewind, with or without a schedule. Pure. */
 import { rewindReport } from '../../../../cluster/reports/rewind.ts';
 import type { ProfileInput } from '../../../../engine/profile/profile.ts';
 import { serverReport } from '../../../../failover/role/server-report.ts';
@@ -55,10 +55,11 @@ export const firstBackupStages = (
   facts: Facts,
 ): readonly DesiredStage[] => {
   const incarnation = lastKnown(facts.members)?.value.incarnation ?? '';
-  if (options.backup === undefined || lineageOf(incarnation).rewinds === 0) return [];
+  if (options.backup === undefined || (options.clone === undefined && lineageOf(incarnation).rewinds === 0))
+    return [];
   const maker = makerOf(service, facts);
   if (maker === undefined || maker !== lastKnown(facts.identity)?.value.instance) return [];
-  const because = 'rewound data needs a backup of its own';
+  const because = 'restored data needs a backup of its own';
   const file = {
     ...textFile(`/run/systemd/system/${firstBackupUnit}`, unitText(incarnation), because),
     lasting: true,

@@ -12,6 +12,7 @@ import type { ProfileInput } from '../../../../engine/profile/profile.ts';
 import { majorityLost, remainingVoters, whyOff } from '../../../../failover/claim/remaining-voters.ts';
 import type { ServerReport } from '../../../../failover/role/server-report.ts';
 import { serverReport } from '../../../../failover/role/server-report.ts';
+import { isCloneBegin } from '../../../../model/backup.ts';
 import type { Facts } from '../../../../model/facts.ts';
 import { peerStatus } from '../../../../model/peer.ts';
 import { lastKnown } from '../../../../model/reading.ts';
@@ -20,6 +21,7 @@ import type { Published } from '../../../../model/report.ts';
 import type { Voter } from '../../../../model/roles.ts';
 import { sourceBegin } from '../../../../model/source.ts';
 import type { Want } from '../../../../model/want.ts';
+import { beginOfClone } from '../../../common/clone-option.ts';
 import { beginOfRewind } from '../../../common/replication/rewind.ts';
 import { create, refuse, waitFor } from '../../desired/steps.ts';
 import type { Observed } from '../../observed.ts';
@@ -36,9 +38,12 @@ const waiting = (...wants: readonly Want[]): Beginning => ({ kind: 'wait', wants
 const waitBecause = (until: string, whom: readonly string[], because: string): Beginning =>
   waiting(waitFor('barrier', until, whom, because));
 
-/** The backup that this incarnation starts from: that of the rewind which created it, else the source, else `backup.begin`. */
+/** The backup that this incarnation starts from: that of the rewind which created it, else the source, the origin or `backup.begin`. */
 export const beginOf = ({ options }: Pick<Input, 'options'>, facts: Facts): string | undefined =>
-  beginOfRewind(facts) ?? (options.source && sourceBegin) ?? options.backup?.begin;
+  beginOfRewind(facts) ??
+  (options.source && sourceBegin) ??
+  (options.clone && beginOfClone(options.clone, options.backup?.begin)) ??
+  options.backup?.begin;
 
 /** The data directory is empty, and stays so until the cluster has a primary or a backup is restored here. */
 export const awaitsData = (input: Pick<Input, 'options'>, facts: Facts, { datadir }: Observed): boolean => {
@@ -83,8 +88,8 @@ const withoutList = (
 };
 
 const restoresHere = (which: string, others: readonly Voter[], reportOf: (voter: Voter) => ServerReport) => {
-  const [option, reason] =
-    which === sourceBegin ? ['source', 'source is set'] : ['backup.begin', `backup.begin is ${which}`];
+  const option = which === sourceBegin ? 'source' : isCloneBegin(which) ? 'clone' : 'backup.begin';
+  const reason = `${option} is ${option === 'backup.begin' ? which : 'set'}`;
   // A voter that has not answered may have data, or be about to create an empty server.
   const unanswered = others.filter((voter) => {
     const { awaitsData: awaits, server } = reportOf(voter);

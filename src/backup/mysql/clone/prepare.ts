@@ -1,0 +1,123 @@
+/**
+ * Turns restored data into a clone, on a private server without network and without a binary log. The agent moves the data into place
+ * only afterwards, so no client, replica or backup sees it before.
+ */
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { rm } from '../../../host/files/guarded.ts';
+import { runChild } from '../../../host/processes/child.ts';
+import type { Sql } from '../../../host/sql/port.ts';
+import type { CloneRecord } from '../../../model/clone.ts';
+import { OperatorError } from '../../../model/errors.ts';
+import type { Doing } from '../../backups.ts';
+import type { Found } from '../../clone/origin.ts';
+import type { Task } from '../../clone/task.ts';
+import { serverKinds } from '../full/kinds.ts';
+import type { DialectName } from '../full/manifest.ts';
+import { startScratch } from '../servers/mariadb/scratch-server.ts';
+import { mysqlPrograms } from '../servers/mysql/programs.ts';
+import { startMysqlScratch } from '../servers/mysql/scratch-server.ts';
+import { causeOf, endOf, type OwnServer } from '../servers/own-server.ts';
+import { type Ask, detach, qualified, quote } from './detach.ts';
+
+export interface Preparing {
+  readonly dialect: DialectName;
+  readonly isRecovery: boolean;
+  readonly task: Task | undefined;
+  readonly recordOf: (found: readonly Found[]) => CloneRecord;
+  readonly poolBytes: number;
+  readonly sql: Sql;
+  readonly signal: AbortSignal;
+  readonly doing: Doing;
+}
+
+/** The longest that a timer takes. The rebuild of a large table has no limit of its own. */
+const statementMs = 2 ** 31 - 1;
+
+const start = (directory: string, { dialect, poolBytes, sql, signal }: Preparing): Promise<OwnServer> => {
+  const settings = [
+    `--innodb-buffer-pool-size=${poolBytes}`,
+    // InnoDB forgets when a table was changed once that leaves this cache.
+    '--table-definition-cache=500000',
+    // Former versions of rows must not stay in the files, which backups copy as they are.
+    '--innodb-fast-shutdown=0',
+    '--innodb-doublewrite=OFF',
+    ...(dialect === 'mysql'
+      ? ['--loose-federated=ON', '--information-schema-stats-expiry=0']
+      : ['--innodb-immediate-scrub-data-uncompressed=ON', '--strict-password-validation=OFF']),
+  ];
+  return dialect === 'mysql'
+    ? startMysqlScratch(directory, { sql, signal, settings, programs: mysqlPrograms, readsGrantTables: true })
+    : startScratch(directory, { sql, signal, settings });
+};
+
+const tablesQuestion = `SELECT table_schema AS db, table_name AS name, table_type AS kind,
+  CONCAT_WS(' ', create_time, update_time) AS times FROM information_schema.tables
+  WHERE table_type IN ('BASE TABLE', 'SYSTEM VERSIONED')
+    AND table_schema NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')`;
+
+/** Afterwards each table that the task has changed is written anew, because its pages and its history still have the former values. */
+const runTask = async (
+  ask: Ask,
+  socket: string,
+  task: Task,
+  { dialect, signal, doing }: Preparing,
+): Promise<void> => {
+  const before = new Map((await ask(tablesQuestion)).map((table) => [qualified(table), table['times']]));
+  // Those times are in whole seconds.
+  await sleep(1_000, undefined, { signal });
+  doing(`running ${task.path}`);
+  // In binary mode the client runs no command of its own, such as a shell.
+  const client = [`--socket=${socket}`, '--user=root', '--binary-mode', '--default-character-set=utf8mb4'];
+  const argv = ['setpriv', '--pdeathsig=KILL', '--', ...serverKinds[dialect].clients.load, ...client];
+  await task.run((input) => runChild(argv, { input, signal, deadlineMs: Number.POSITIVE_INFINITY }));
+  for (const table of await ask(tablesQuestion)) {
+    const name = qualified(table);
+    if (before.get(name) === table['times']) continue;
+    doing(`rewriting ${name}, which ${task.path} has changed`);
+    if (table['kind'] === 'SYSTEM VERSIONED') await ask(`DELETE HISTORY FROM ${name}`);
+    if (dialect === 'mariadb')
+      await ask(
+        `DELETE FROM mysql.column_stats WHERE db_name = ${quote(table['db'])} AND table_name = ${quote(table['name'])}`,
+      );
+    const failure = (await ask(`OPTIMIZE TABLE ${name}`)).find((row) =>
+      /^error$/i.test(String(row['Msg_type'])),
+    );
+    if (failure !== undefined)
+      throw new OperatorError(
+        'failed',
+        `${name} cannot be rewritten: ${failure['Msg_text']}`,
+        'fix the cause; the agent tries again',
+      );
+  }
+};
+
+const recordStatements = (record: CloneRecord): readonly string[] => [
+  'CREATE DATABASE IF NOT EXISTS hostkeel',
+  'CREATE TABLE IF NOT EXISTS hostkeel.clone (one TINYINT NOT NULL PRIMARY KEY, record MEDIUMTEXT CHARACTER SET utf8mb4 NOT NULL) ENGINE=InnoDB',
+  `REPLACE INTO hostkeel.clone (one, record) VALUES (1, ${quote(JSON.stringify(record))})`,
+];
+
+export const prepareClone = async (directory: string, preparing: Preparing): Promise<void> => {
+  const { dialect, isRecovery, task, sql, signal, doing } = preparing;
+  doing('detaching the data from its origin');
+  // What SET PERSIST has left.
+  if (!isRecovery) await rm(join(directory, 'mysqld-auto.cnf'), { force: true });
+  const server = await start(directory, preparing);
+  const ask: Ask = async (...statements) => {
+    const texts = statements.map((statement) => [statement]);
+    return (
+      (await sql.query({ socket: server.socket }, texts, { signal, deadlineMs: statementMs })).at(-1) ?? []
+    );
+  };
+  try {
+    const found = isRecovery ? [] : await detach(ask, dialect);
+    if (task !== undefined) await runTask(ask, server.socket, task, preparing);
+    await ask(...recordStatements(preparing.recordOf(found)), 'SHUTDOWN');
+    await endOf(server);
+  } catch (error) {
+    throw await causeOf(server, error);
+  } finally {
+    await server.stop();
+  }
+};

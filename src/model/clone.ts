@@ -1,0 +1,88 @@
+/** A clone: a new cluster or server that begins with the backups of another, its origin, which it only reads. */
+import * as z from 'zod';
+import type { BackupSettings, BackupTarget, Begin } from './backup.ts';
+import { backupKey } from './key-names.ts';
+import type { Repository } from './repository.ts';
+import type { SecretBundle, Text } from './secret.ts';
+
+/** The option `clone`. */
+export interface CloneSettings {
+  /** The name under which the origin stores its backups. */
+  readonly of: string;
+  readonly from: BackupTarget;
+  readonly region?: string | undefined;
+  readonly caFile?: string | undefined;
+  readonly start: Begin;
+  /** The path of the SQL that runs before anybody can log in. */
+  readonly task?: string | undefined;
+  /** It replaces a lost origin, and keeps its logins, jobs and settings. */
+  readonly isRecovery: boolean;
+  readonly acceptsUnencrypted?: boolean | undefined;
+}
+
+export interface MysqlClone extends CloneSettings {
+  readonly kind: 'mysql';
+  readonly server: BackupSettings['server'];
+}
+
+export interface PostgresqlClone extends CloneSettings {
+  readonly kind: 'postgresql';
+  readonly server: Repository['server'];
+  readonly isMember: boolean;
+  /** The value of `backup.begin`. */
+  readonly ownBegin: string | undefined;
+  /** The option `version`. */
+  readonly version: number | undefined;
+  /** The application's database. */
+  readonly database: string;
+  /** Files in the data that hold the origin's settings and its authority. */
+  readonly inherited: readonly string[];
+  /** The roles whose logins the agent sets up, but does not unlock. */
+  readonly ownRoles: (secret: SecretBundle) => readonly string[];
+  /** pgBackRest's configuration for the origin's repository. `home`: the host's region. */
+  readonly settingsOf: (secret: SecretBundle, home: string | undefined, workers: number) => Text;
+}
+
+export type Clone = MysqlClone | PostgresqlClone;
+
+/** The keys of the clone's secret: the origin's `backup-encryption`, and an access key that may read its bucket. */
+export const cloneKeys = { encryption: 'clone-encryption', s3: 'clone-s3' } as const;
+
+/** The key of the secret that opens the origin's backups. A recovery may have the origin's own secret. */
+export const originKeyName = (
+  { isRecovery }: Pick<CloneSettings, 'isRecovery'>,
+  credentials: SecretBundle['credentials'],
+): string =>
+  isRecovery && credentials[cloneKeys.encryption] === undefined ? backupKey : cloneKeys.encryption;
+
+/** A replicated bucket gets its objects out of order. A gap no older than this is where the copy ends, ms. */
+export const inFlightMs = 3_600_000;
+
+const disabledSchema = z.object({
+  /** In the plural, such as `events`. */
+  what: z.string(),
+  count: z.number(),
+  /** The first few. */
+  names: z.array(z.string()).readonly(),
+  /** How to turn one on. */
+  remedy: z.string(),
+});
+
+export type Disabled = z.output<typeof disabledSchema>;
+
+/** It is stored in the data, so it reaches replicas and backups, and outlasts the option. */
+export const cloneRecordSchema = z.object({
+  of: z.string(),
+  from: z.string(),
+  backup: z.string(),
+  /** The data is the origin's at this moment, in ISO 8601. */
+  at: z.string(),
+  /** The origin's archive has later logs, behind a gap. */
+  cut: z.boolean().optional(),
+  recovery: z.boolean().optional(),
+  /** The file that has run. */
+  task: z.string().optional(),
+  disabled: z.array(disabledSchema).readonly(),
+});
+
+export type CloneRecord = z.output<typeof cloneRecordSchema>;
