@@ -29,9 +29,8 @@ const attributes = Object.entries({
 
 /** A query cannot name a table that may not exist. This copies it into a setting of the session. */
 const loadRecords = `DO $$ BEGIN
-  PERFORM set_config('hostkeel.accounts', '[]', false);
   PERFORM set_config('hostkeel.accounts', ${list(`TABLE ${accountTable}`)}::text, false);
-  EXCEPTION WHEN undefined_table THEN NULL; END $$`;
+  EXCEPTION WHEN undefined_table THEN PERFORM set_config('hostkeel.accounts', '[]', false); END $$`;
 
 const rolesQuery = (names: readonly string[]): string => `
   SELECT rolname AS name, tag, rolcanlogin AS "canLogin", rolconnlimit AS "connectionLimit",
