@@ -10,19 +10,19 @@ import { folderInMemory } from '../in-memory.ts';
 
 const version = '2025.01.20.14.49.07';
 
-/** Answers the program, fetched from conda-forge when it is not there (117 MB, once). */
-export const minioProgram = (): string => {
-  const directory = join(cacheRoot(), `minio-${version}`);
-  const program = join(directory, 'bin', 'minio');
+/** Answers the program, fetched from conda-forge when it is not there. */
+const fetched = (name: string, from: string, release: string): string => {
+  const directory = join(cacheRoot(), `${name}-${release}`);
+  const program = join(directory, 'bin', name);
   if (existsSync(program)) return program;
   mkdirSync(cacheRoot(), { recursive: true });
   const aside = `${directory}.${process.pid}`;
   const channel = ['--override-channels', '-c', 'conda-forge'];
-  const argv = ['create', '-y', '-q', '-p', aside, ...channel, `minio-server=${version}`];
+  const argv = ['create', '-y', '-q', '-p', aside, ...channel, `${from}=${release}`];
   const made = spawnSync('micromamba', argv, { encoding: 'utf8' });
   if (made.status !== 0)
     throw new Error(
-      `minio-server cannot be fetched. Remedy: install micromamba, and see that conda-forge is reachable.\n${made.stderr ?? made.error}`,
+      `${from} cannot be fetched. Remedy: install micromamba, and see that conda-forge is reachable.\n${made.stderr ?? made.error}`,
     );
   try {
     renameSync(aside, directory);
@@ -33,6 +33,12 @@ export const minioProgram = (): string => {
   }
   return program;
 };
+
+/** 117 MB, once. */
+export const minioProgram = (): string => fetched('minio', 'minio-server', version);
+
+/** MinIO's client, which also manages its users. */
+export const mcProgram = (): string => fetched('mc', 'minio-client', '2025.08.13.08.35.41');
 
 export const login = { AWS_ACCESS_KEY_ID: 'access-key', AWS_SECRET_ACCESS_KEY: 'secret-key' } as const;
 

@@ -1,7 +1,7 @@
 /** A clone: a new cluster or server that begins with the backups of another, its origin, which it only reads. */
 import * as z from 'zod';
 import type { BackupSettings, BackupTarget, Begin } from './backup.ts';
-import { backupKey } from './key-names.ts';
+import { backupKey, cloneKeys } from './key-names.ts';
 import type { Repository } from './repository.ts';
 import type { SecretBundle, Text } from './secret.ts';
 
@@ -20,12 +20,17 @@ export interface CloneSettings {
   readonly acceptsUnencrypted?: boolean | undefined;
 }
 
-export interface MysqlClone extends CloneSettings {
+interface Declaring {
+  /** The names in the option `users`. The agent unlocks these logins, with the clone's passwords. */
+  readonly users: readonly string[];
+}
+
+export interface MysqlClone extends CloneSettings, Declaring {
   readonly kind: 'mysql';
   readonly server: BackupSettings['server'];
 }
 
-export interface PostgresqlClone extends CloneSettings {
+export interface PostgresqlClone extends CloneSettings, Declaring {
   readonly kind: 'postgresql';
   readonly server: Repository['server'];
   readonly isMember: boolean;
@@ -44,9 +49,6 @@ export interface PostgresqlClone extends CloneSettings {
 }
 
 export type Clone = MysqlClone | PostgresqlClone;
-
-/** The keys of the clone's secret: the origin's `backup-encryption`, and an access key that may read its bucket. */
-export const cloneKeys = { encryption: 'clone-encryption', s3: 'clone-s3' } as const;
 
 /** The key of the secret that opens the origin's backups. A recovery may have the origin's own secret. */
 export const originKeyName = (

@@ -20,3 +20,10 @@ export const formerBackupKeys = (secret: object): readonly string[] =>
 /** The keys that have a second value, from the names of a secret's keys. */
 export const keysWithOther = (names: readonly string[]): readonly string[] =>
   names.filter((key) => names.includes(otherOf(key)));
+
+/** The keys of a clone's secret: the origin's `backup-encryption`, and an access key that may read its bucket. */
+export const cloneKeys = { encryption: 'clone-encryption', s3: 'clone-s3' } as const;
+
+/** Those of them that a secret has, with the origin's former keys. */
+export const cloneKeysIn = (secret: object): readonly string[] =>
+  Object.keys(secret).filter((key) => /^clone-(s3|encryption(-before(-\d{1,4})?)?)$/.test(key));

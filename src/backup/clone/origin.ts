@@ -1,9 +1,11 @@
 /** What the jobs that make a clone share: their errors about the origin, and the record of the result. */
+
 import { showMoment } from '../../lib/moment.ts';
 import { didYouMean } from '../../lib/suggest.ts';
 import { describeTarget } from '../../model/backup.ts';
-import { type CloneRecord, type CloneSettings, cloneKeys, type Disabled } from '../../model/clone.ts';
+import type { CloneRecord, CloneSettings, Disabled } from '../../model/clone.ts';
 import { OperatorError } from '../../model/errors.ts';
+import { cloneKeys } from '../../model/key-names.ts';
 import type { Doing } from '../backups.ts';
 
 /** A moment as `clone.to` takes it. */

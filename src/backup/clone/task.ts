@@ -37,6 +37,8 @@ const read = async (path: string): Promise<{ readonly sql: string; readonly stam
   return { sql, stamp: sha256(`${mtimeMs} ${sql}`) };
 };
 
+const lostServer = /^ERROR 20(02|06|13) |connection to server|server closed the connection/;
+
 /** The clients also print the statement, and details that may quote a row. */
 const errorIn = (result: RunResult): string =>
   result.stderr
@@ -72,7 +74,7 @@ export const openTask = async (
       if (succeeded(result)) return;
       const because = errorIn(result);
       // A client or a server that was killed says nothing of the file.
-      if (result.signal === null && !/connection|gone away/i.test(because))
+      if (result.signal === null && !lostServer.test(because))
         await writeNote(note, { which: attempt.which, stamp, because });
       throw failed(because);
     },

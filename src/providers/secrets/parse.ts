@@ -8,7 +8,7 @@ import { invisible } from '../../lib/characters.ts';
 import { isFields, parseJson } from '../../lib/json.ts';
 import { distance } from '../../lib/suggest.ts';
 import { ProviderError } from '../../model/errors.ts';
-import { formerBackupKeys, otherOf } from '../../model/key-names.ts';
+import { cloneKeysIn, formerBackupKeys, otherOf } from '../../model/key-names.ts';
 import { weakKeys } from '../../model/key-strength.ts';
 import { webhookKey } from '../../model/notification.ts';
 import { type Credential, Secret, type SecretBundle } from '../../model/secret.ts';
@@ -130,7 +130,13 @@ export const parseBundle = (
   const wrong: Wrong = (what) =>
     new ProviderError('invalid', `the secret ${name} ${what}`, remedy(name, keys));
   const parsed = parseObject(text, wrong);
-  const extra = ['tls', webhookKey, ...[...main, 'tls'].map(otherOf), ...formerBackupKeys(parsed)];
+  const extra = [
+    'tls',
+    webhookKey,
+    ...[...main, 'tls'].map(otherOf),
+    ...formerBackupKeys(parsed),
+    ...cloneKeysIn(parsed),
+  ];
   // Earlier releases ignored these keys, so a secret may have them in any shape, for another tool.
   const isRead = (key: string): boolean => keys.includes(key) || loginOf(key, parsed[key]) !== undefined;
   // A standby's login tells the source cluster that it has one. A plain text there is more likely another tool's remark.

@@ -68,16 +68,19 @@ const dropRemote = async (ask: Ask): Promise<readonly Found[]> => {
   ];
 };
 
+/** The agent's login. It has no password, even where it does not name the socket's plugin. */
+const isRoot = "user = 'root' AND host = 'localhost'";
+
 /** `local`: it logs in by the socket, as its user of the system. The servers' own accounts and MySQL's roles have no login. */
 const logins = {
   mariadb: {
-    list: `SELECT user AS user, host AS host, priv LIKE '%"unix_socket"%' AS local FROM mysql.global_priv
+    list: `SELECT user AS user, host AS host, priv LIKE '%"unix_socket"%' OR ${isRoot} AS local FROM mysql.global_priv
       WHERE COALESCE(JSON_VALUE(priv, '$.is_role'), '') NOT IN ('1', 'true') AND user <> 'mariadb.sys' ORDER BY 1, 2`,
     local: ['IDENTIFIED VIA unix_socket'],
     locked: ["IDENTIFIED VIA mysql_native_password USING 'invalid' ACCOUNT LOCK"],
   },
   mysql: {
-    list: `SELECT user AS user, host AS host, plugin = 'auth_socket' AS local FROM mysql.user
+    list: `SELECT user AS user, host AS host, plugin = 'auth_socket' OR ${isRoot} AS local FROM mysql.user
       WHERE user NOT IN ('mysql.sys', 'mysql.session', 'mysql.infoschema')
         AND NOT (account_locked = 'Y' AND authentication_string = '') ORDER BY 1, 2`,
     local: [],
@@ -100,21 +103,23 @@ const forgetting = {
 };
 
 /** Every password is removed, not only locked: nobody can unlock it by mistake, or guess it from the clone's backups. */
-const lockLogins = async (ask: Ask, dialect: DialectName): Promise<Found> => {
+const lockLogins = async (ask: Ask, dialect: DialectName, users: readonly string[]): Promise<Found> => {
   const rows = await ask(
     "SELECT table_name AS name FROM information_schema.tables WHERE table_schema = 'hostkeel'",
   );
   const tables = rows.map(({ name }) => name);
   const agents = tables.includes('account') ? await ask('SELECT username FROM hostkeel.account') : [];
+  const reopened = [...users, ...agents.map(({ username }) => username)];
   const { list, local, locked } = logins[dialect];
   const names: string[] = [];
   for (const { user, host, local: isLocal } of await ask(list)) {
     const who = `${quote(user)}@${quote(host)}`;
     for (const clause of Number(isLocal) ? local : locked) await ask(`ALTER USER ${who} ${clause}`);
-    if (!Number(isLocal) && !agents.some(({ username }) => username === user)) names.push(`${user}@${host}`);
+    if (!Number(isLocal) && !reopened.includes(String(user))) names.push(`${user}@${host}`);
   }
   for (const [table, statement] of Object.entries(forgetting))
     if (tables.includes(table)) await ask(statement);
+  if (dialect === 'mysql') await ask('DELETE FROM mysql.password_history');
   return {
     what: 'logins',
     names,
@@ -122,7 +127,11 @@ const lockLogins = async (ask: Ask, dialect: DialectName): Promise<Found> => {
   };
 };
 
-export const detach = async (ask: Ask, dialect: DialectName): Promise<readonly Found[]> => {
+export const detach = async (
+  ask: Ask,
+  dialect: DialectName,
+  users: readonly string[],
+): Promise<readonly Found[]> => {
   await rollBackPrepared(ask, dialect);
-  return [await disableEvents(ask), ...(await dropRemote(ask)), await lockLogins(ask, dialect)];
+  return [await disableEvents(ask), ...(await dropRemote(ask)), await lockLogins(ask, dialect, users)];
 };

@@ -1,8 +1,8 @@
 /** Opens a clone's origin, and chooses the backup and the binary logs. What cannot work is refused before anything is fetched. */
 import { showMoment } from '../../../lib/moment.ts';
-import { cloneKeys, inFlightMs, type MysqlClone, originKeyName } from '../../../model/clone.ts';
+import { inFlightMs, type MysqlClone, originKeyName } from '../../../model/clone.ts';
 import { OperatorError, ProviderError } from '../../../model/errors.ts';
-import { backupKey } from '../../../model/key-names.ts';
+import { backupKey, cloneKeys } from '../../../model/key-names.ts';
 import type { SecretBundle } from '../../../model/secret.ts';
 import type { BackupOptions } from '../../backups.ts';
 import { accessRemedy, asOption, keyRemedy, noOrigin, noSuchBackup, tooEarly } from '../../clone/origin.ts';

@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { rm } from '../../../host/files/guarded.ts';
 import { runChild } from '../../../host/processes/child.ts';
 import type { Sql } from '../../../host/sql/port.ts';
-import type { CloneRecord } from '../../../model/clone.ts';
+import type { CloneRecord, MysqlClone } from '../../../model/clone.ts';
 import { OperatorError } from '../../../model/errors.ts';
 import type { Doing } from '../../backups.ts';
 import type { Found } from '../../clone/origin.ts';
@@ -22,7 +22,7 @@ import { type Ask, detach, qualified, quote } from './detach.ts';
 
 export interface Preparing {
   readonly dialect: DialectName;
-  readonly isRecovery: boolean;
+  readonly clone: MysqlClone;
   readonly task: Task | undefined;
   readonly recordOf: (found: readonly Found[]) => CloneRecord;
   readonly poolBytes: number;
@@ -99,7 +99,14 @@ const recordStatements = (record: CloneRecord): readonly string[] => [
 ];
 
 export const prepareClone = async (directory: string, preparing: Preparing): Promise<void> => {
-  const { dialect, isRecovery, task, sql, signal, doing } = preparing;
+  const {
+    dialect,
+    clone: { isRecovery, users },
+    task,
+    sql,
+    signal,
+    doing,
+  } = preparing;
   doing('detaching the data from its origin');
   // What SET PERSIST has left.
   if (!isRecovery) await rm(join(directory, 'mysqld-auto.cnf'), { force: true });
@@ -111,7 +118,7 @@ export const prepareClone = async (directory: string, preparing: Preparing): Pro
     );
   };
   try {
-    const found = isRecovery ? [] : await detach(ask, dialect);
+    const found = isRecovery ? [] : await detach(ask, dialect, users);
     if (task !== undefined) await runTask(ask, server.socket, task, preparing);
     await ask(...recordStatements(preparing.recordOf(found)), 'SHUTDOWN');
     await endOf(server);

@@ -41,7 +41,7 @@ const fromOrigin =
     const finish = (directory: string): Promise<void> =>
       prepareClone(directory, {
         dialect,
-        isRecovery: clone.isRecovery,
+        clone,
         task,
         recordOf: (found) => recordOf(clone, made, found, options.doing),
         poolBytes,

@@ -1,18 +1,26 @@
 /** Takes from restored data what would reach its origin, or let the origin's passwords in. It runs on a private server. */
+
+import { changeAsOwner, ownersSql, readAsOwner } from '../../../host/sql/postgres-owner.ts';
+import type { PostgresSession } from '../../../host/sql/postgres-session.ts';
 import { identifier, literal } from '../../../lib/postgresql-quote.ts';
+import type { PostgresqlClone } from '../../../model/clone.ts';
 import type { Found } from '../../clone/origin.ts';
+import { withDatabase } from '../rows.ts';
 import { ask, type Socket, type Work } from '../tool.ts';
 
-/** Runs SQL in a database, and returns the value `name` of each row of a query or of a statement with RETURNING. */
+interface Detaching extends Pick<PostgresqlClone, 'isRecovery' | 'users'> {
+  readonly ownRoles: readonly string[];
+}
+
+/** Runs SQL on the catalogs of a database, and returns the value `name` of each row of a query or of a statement with RETURNING. */
 export const namesBy = async (
   work: Work,
   at: Socket,
   sql: string,
   database?: string,
 ): Promise<readonly string[]> => {
-  // No trigger of the origin's runs as the superuser here.
-  const whole = `SET session_replication_role = replica; WITH found AS (${sql}) SELECT coalesce(json_agg(name), '[]') FROM found`;
-  return JSON.parse((await ask(work, at, whole, database)).replace(/^SET\n/, ''));
+  const whole = `WITH found AS (${sql}) SELECT coalesce(json_agg(name), '[]') FROM found`;
+  return JSON.parse(await ask(work, at, whole, database));
 };
 
 /** Calls `visit` for each database. One that takes no connections takes them meanwhile: it could be opened later. */
@@ -85,44 +93,51 @@ const schedulers = [
   },
 ];
 
-const detachDatabase = async (work: Work, at: Socket, database: string): Promise<readonly Found[]> => {
-  const names = async (sql: string) =>
-    (await namesBy(work, at, sql, database)).map((name) => `${database}.${name}`);
-  const present = await namesBy(
-    work,
-    at,
-    `SELECT nspname || '.' || relname || ' ' || attname AS name FROM pg_attribute JOIN pg_class c ON c.oid = attrelid
-      JOIN pg_namespace n ON n.oid = relnamespace WHERE relkind = 'r' AND atttypid = 'boolean'::regtype
-      AND nspname || '.' || relname IN (${schedulers.flatMap(({ tables }) => tables.map(literal)).join(', ')})`,
-    database,
-  );
+/** An application can own a table of such a name, so it is read and changed with its owner's rights. */
+const disableJobs = async (session: PostgresSession): Promise<readonly Found[]> => {
   const found: Found[] = [];
   for (const { what, tables, flag, id, remedy } of schedulers)
-    for (const table of tables.filter((one) => present.includes(`${one} ${flag}`)))
-      found.push({
-        what,
-        remedy,
-        names: await names(`UPDATE ${table} SET ${flag} = false WHERE ${flag} RETURNING ${id} AS name`),
-      });
-  // A wrapper reaches its server by a mapping, which also has the password.
-  const mapped = await names('SELECT DISTINCT srvname AS name FROM pg_user_mappings');
-  const drops =
-    "SELECT format('DROP USER MAPPING FOR %s SERVER %I', CASE umuser WHEN 0 THEN 'PUBLIC' ELSE quote_ident(usename) END, srvname) AS name FROM pg_user_mappings";
-  for (const drop of await namesBy(work, at, drops, database))
-    await ask(work, at, `SET session_replication_role = replica; ${drop}`, database);
-  if (mapped.length > 0) await ask(work, at, 'VACUUM FULL pg_user_mapping', database);
-  return [
-    ...found,
-    {
-      what: 'foreign servers',
-      names: mapped,
-      remedy: 'CREATE USER MAPPING FOR USER SERVER NAME OPTIONS (…)',
-    },
-  ];
+    for (const table of tables) {
+      const owner =
+        await session.value<string>(`SELECT relowner::regrole::text FROM pg_class c JOIN pg_attribute ON attrelid = c.oid
+        WHERE c.oid = to_regclass('${table}') AND relkind = 'r' AND attname = '${flag}' AND atttypid = 'boolean'::regtype`);
+      if (owner === undefined) continue;
+      const jobs = await readAsOwner<{ id: string }>(
+        session,
+        [table],
+        `SELECT ${id}::text AS id FROM owned WHERE ${flag}`,
+      );
+      await changeAsOwner(session, owner, [ownersSql`UPDATE ${table} SET ${flag} = false WHERE ${flag}`]);
+      found.push({ what, remedy, names: jobs.map((job) => job.id) });
+    }
+  return found;
 };
 
+/** A wrapper reaches its server by a user mapping, which also has the password. */
+const dropMappings = async ({ ask: run }: PostgresSession): Promise<Found> => {
+  const mappings = await run<{ server: string; role: string }>(
+    "SELECT srvname AS server, CASE umuser WHEN 0 THEN 'PUBLIC' ELSE quote_ident(usename) END AS role FROM pg_user_mappings",
+  );
+  for (const { server, role } of mappings)
+    await run(`DROP USER MAPPING FOR ${role} SERVER ${identifier(server)}`);
+  if (mappings.length > 0) await run('VACUUM FULL pg_user_mapping');
+  return {
+    what: 'foreign servers',
+    names: [...new Set(mappings.map(({ server }) => server))],
+    remedy: 'CREATE USER MAPPING FOR USER SERVER NAME OPTIONS (…)',
+  };
+};
+
+const detachDatabase = (work: Work, at: Socket, database: string): Promise<readonly Found[]> =>
+  withDatabase(work, at, database, async (session) => {
+    // No trigger of the origin's runs.
+    await session.ask('SET session_replication_role = replica');
+    const found = [...(await disableJobs(session)), await dropMappings(session)];
+    return found.map((one) => ({ ...one, names: one.names.map((name) => `${database}.${name}`) }));
+  });
+
 /** Every password is removed, not only locked: nobody can unlock it by mistake, or guess it from the clone's backups. */
-const lockLogins = async (work: Work, at: Socket, ownRoles: readonly string[]): Promise<Found> => {
+const lockLogins = async (work: Work, at: Socket, { ownRoles, users }: Detaching): Promise<Found> => {
   const others = `rolcanlogin AND rolname NOT IN (${ownRoles.map(literal).join(', ')})`;
   const names = await namesBy(
     work,
@@ -135,7 +150,7 @@ const lockLogins = async (work: Work, at: Socket, ownRoles: readonly string[]): 
   await ask(work, at, 'VACUUM FULL pg_authid, pg_subscription');
   return {
     what: 'logins',
-    names,
+    names: names.filter((name) => !users.includes(name)),
     remedy: "ALTER ROLE NAME LOGIN PASSWORD 'PASSWORD'; a cluster can declare it in the option users",
   };
 };
@@ -147,12 +162,8 @@ const rollBackPrepared = async (work: Work, at: Socket, database: string): Promi
     await ask(work, at, `ROLLBACK PREPARED ${literal(id)}`, database);
 };
 
-export const detach = async (
-  work: Work,
-  at: Socket,
-  { isRecovery, ownRoles }: { readonly isRecovery: boolean; readonly ownRoles: readonly string[] },
-): Promise<readonly Found[]> => {
-  if (isRecovery) return [await disableSubscriptions(work, at, true)];
+export const detach = async (work: Work, at: Socket, detaching: Detaching): Promise<readonly Found[]> => {
+  if (detaching.isRecovery) return [await disableSubscriptions(work, at, true)];
   await inEachDatabase(work, at, (database) => rollBackPrepared(work, at, database));
   const subscriptions = await disableSubscriptions(work, at, false);
   const inDatabases = (
@@ -163,5 +174,5 @@ export const detach = async (
     remedy: all[0]?.remedy ?? '',
     names: all.flatMap(({ names }) => names),
   }));
-  return [subscriptions, ...merged, await lockLogins(work, at, ownRoles)];
+  return [subscriptions, ...merged, await lockLogins(work, at, detaching)];
 };

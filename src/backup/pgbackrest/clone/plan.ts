@@ -1,11 +1,13 @@
 /** Opens the repository of a clone's origin, and chooses the backups to try. What cannot work is refused before anything is fetched. */
+
 import { join, posix } from 'node:path';
 import * as z from 'zod';
 import { rm } from '../../../host/files/guarded.ts';
 import { reveal } from '../../../host/reveal.ts';
 import { showMoment } from '../../../lib/moment.ts';
-import { cloneKeys, inFlightMs, type PostgresqlClone } from '../../../model/clone.ts';
+import { inFlightMs, type PostgresqlClone } from '../../../model/clone.ts';
 import { OperatorError } from '../../../model/errors.ts';
+import { cloneKeys } from '../../../model/key-names.ts';
 import { type Repository, repositoryFolderOf } from '../../../model/repository.ts';
 import type { Text } from '../../../model/secret.ts';
 import { accessRemedy, asOption, keyRemedy, noOrigin, noSuchBackup, tooEarly } from '../../clone/origin.ts';

@@ -14,7 +14,7 @@ import type { Doing } from '../../backups.ts';
 import type { Found } from '../../clone/origin.ts';
 import type { Task } from '../../clone/task.ts';
 import { type PgScratchOptions, preloadedIn, type Settings, withScratchServer } from '../scratch-server.ts';
-import { ask, outputOf, programOf, runAsServer, type Socket, type Work } from '../tool.ts';
+import { ask, outputOf, programOf, runAsServer, type Socket, type Work, writeAsServer } from '../tool.ts';
 import { detach, inEachDatabase, namesBy } from './detach.ts';
 
 export interface Preparing
@@ -28,8 +28,9 @@ export interface Preparing
 /** The recovery has reset the counters. `since`: the first transaction that can have dropped a column. */
 const changedTables = (
   since: string,
-): string => `SELECT format('%I.%I', schemaname, relname) AS name FROM pg_stat_user_tables
-  WHERE pg_relation_filenode(relid) IS NOT NULL AND (n_tup_upd + n_tup_del > 0 OR EXISTS (SELECT FROM pg_attribute a
+): string => `SELECT format('%I.%I', schemaname, relname) AS name FROM pg_stat_all_tables
+  WHERE (schemaname !~ '^(pg_|information_schema$)' OR relid = 'pg_largeobject'::regclass)
+  AND pg_relation_filenode(relid) IS NOT NULL AND (n_tup_upd + n_tup_del > 0 OR EXISTS (SELECT FROM pg_attribute a
     WHERE attrelid = relid AND attisdropped AND age(a.xmin) BETWEEN 0 AND age(${literal(since)}::xid)))`;
 
 /** Former versions of rows stay in a table's files, and the planner's statistics have samples of them. Backups copy both. */
@@ -82,9 +83,12 @@ const runTask = async (preparing: Preparing, at: Socket, task: Task): Promise<vo
 const withoutNetwork = ['unshare', '--net', '--'];
 
 /** Removes the origin's settings, its rules for logins and its authority. The agent writes the clone's own. */
-const forgetSettings = async ({ directory, clone }: Preparing): Promise<Found> => {
-  const auto = (await readFile(join(directory, 'postgresql.auto.conf'), 'utf8').catch(ignoreMissing)) ?? '';
+const forgetSettings = async (preparing: Preparing): Promise<Found> => {
+  const { directory, clone } = preparing;
+  const path = join(directory, 'postgresql.auto.conf');
+  const auto = (await readFile(path, 'utf8').catch(ignoreMissing)) ?? '';
   for (const name of clone.inherited) await rm(join(directory, name), { force: true });
+  await writeAsServer(preparing, path, '');
   return {
     what: 'settings of ALTER SYSTEM',
     names: [...auto.matchAll(/^\s*([\w.]+)\s*=/gm)].map(([, name = '']) => name),
@@ -118,7 +122,7 @@ export const prepareClone = async (preparing: Preparing): Promise<readonly Found
     withScratchServer({ ...preparing, settings: { ...libraries, ...settings }, prefix: withoutNetwork }, use);
   const roomy = { track_counts: 'on', maintenance_work_mem: '256MB', max_wal_size: '4GB' };
   const { found, prepared } = await serve(roomy, async (at) => {
-    const disabled = await detach(preparing, at, { isRecovery: clone.isRecovery, ownRoles });
+    const disabled = await detach(preparing, at, { ...clone, ownRoles });
     if (task !== undefined) await runTask(preparing, at, task);
     if (clone.isRecovery) await ask(preparing, at, 'ALTER SYSTEM RESET primary_conninfo');
     return { found: disabled, prepared: await ask(preparing, at, 'SELECT count(*) FROM pg_prepared_xacts') };

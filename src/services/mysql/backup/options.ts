@@ -115,6 +115,7 @@ interface Options {
   readonly settings: { readonly [variable: string]: string | number | boolean };
   readonly backup?: Backup | undefined;
   readonly clone?: CloneOption | undefined;
+  readonly users?: object | undefined;
 }
 
 type Backup = z.output<typeof backupSchema>;
@@ -198,6 +199,7 @@ export const cloneOf = (options: Options): MysqlClone | undefined =>
     ...cloneSettingsOf(options.clone),
     acceptsUnencrypted: options.clone.accept_unencrypted,
     kind: 'mysql',
+    users: Object.keys(options.users ?? {}),
     server: serverOf(options),
   };
 

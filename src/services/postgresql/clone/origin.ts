@@ -1,7 +1,9 @@
 /** What the job that makes a clone needs to know of the service, with pgBackRest's configuration for the origin. Pure. */
+
 import { posix } from 'node:path';
-import { type CloneSettings, cloneKeys, originKeyName, type PostgresqlClone } from '../../../model/clone.ts';
+import { type CloneSettings, originKeyName, type PostgresqlClone } from '../../../model/clone.ts';
 import { OperatorError } from '../../../model/errors.ts';
+import { cloneKeys } from '../../../model/key-names.ts';
 import { readingCommands, repositoryFolderOf } from '../../../model/repository.ts';
 import { type Credential, type SecretBundle, secretMatches, type Text } from '../../../model/secret.ts';
 import { cloneProblems, cloneSettingsOf } from '../../common/clone-option.ts';
@@ -120,6 +122,7 @@ export const cloneOf = (input: Input): PostgresqlClone | undefined => {
   return {
     ...settings,
     kind: 'postgresql',
+    users: Object.keys(input.options.users ?? {}),
     server: serverOf(input),
     isMember: replication === true,
     ownBegin: backup?.begin,

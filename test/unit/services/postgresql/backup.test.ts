@@ -103,7 +103,12 @@ describe("pgBackRest's settings", () => {
 describe('an empty data directory', () => {
   const wants = (backup: object, active: string, answer?: BeginAnswer, at = now.wall) => {
     const begin = { unit: known({ active } as UnitState, now), answer };
-    return beginWants(backed(backup), configFile(backed(backup), {}), { timers: [], begin }, at);
+    return beginWants(
+      { ...backed(backup), begin: backed(backup).backup.begin },
+      [configFile(backed(backup), {})],
+      { timers: [], begin },
+      at,
+    );
   };
   const [question] = wants({}, 'inactive');
   const empty = {

@@ -18,7 +18,10 @@ import type { Beginning } from './scratch.ts';
  * The refusal when all data is lost. Undefined while any host may still have data, according to the record and a complete
  * member list from the cloud.
  */
-export const dataLost = (facts: Facts, { backup }: Pick<MysqlOptions, 'backup'>): Beginning | undefined => {
+export const dataLost = (
+  facts: Facts,
+  { backup, clone }: Pick<MysqlOptions, 'backup' | 'clone'>,
+): Beginning | undefined => {
   const { roles, members } = facts;
   if (roles.kind === 'unknown' || members.kind === 'unknown') return undefined;
   const primary = lastActivated(roles.value)?.holder.instance;
@@ -37,7 +40,7 @@ export const dataLost = (facts: Facts, { backup }: Pick<MysqlOptions, 'backup'>)
       : ` (the cloud no longer knows ${forgotten.join(', ')}: make sure that none is still running)`;
   const remedy =
     backup === undefined
-      ? `${startOverRemedy}; it begins empty`
+      ? `${startOverRemedy}; it begins ${clone === undefined ? 'empty' : 'as a new clone'}`
       : 'begin again from the backups: agent rewind --to latest';
   return {
     kind: 'wait',
