@@ -2,6 +2,7 @@
  * Clones of a PostgreSQL server from its bucket: a masked single server, a recovery from an incomplete copy of the bucket, and a cluster with
  * backups of its own. Each test builds on the one before.
  */
+import { cloneToSingleServer } from '../../support/journey/clone.ts';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { type Host, withAgent, withPackages } from '../../../lab/bed/index.ts';
 import {
@@ -312,3 +313,7 @@ it('forms a cluster whose replicas, backups and WAL have only masked rows, and l
   );
   expect(await s3.objects('backups/production')).toEqual(seen.bucket);
 }, 1_500_000);
+
+it('clones that cluster to a single server, from a directory', async () => {
+  await cloneToSingleServer(cluster.bed, await primaryHostOf(cluster.hosts), { settings });
+}, 600_000);
