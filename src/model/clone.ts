@@ -45,7 +45,7 @@ export interface PostgresqlClone extends CloneSettings, Declaring {
   /** The roles whose logins the agent sets up, but does not unlock. */
   readonly ownRoles: (secret: SecretBundle) => readonly string[];
   /** pgBackRest's configuration for the origin's repository. `home`: the host's region. */
-  readonly settingsOf: (secret: SecretBundle, home: string | undefined, workers: number) => Text;
+  readonly settingsOf: (secret: SecretBundle, home: string | undefined) => Text;
 }
 
 export type Clone = MysqlClone | PostgresqlClone;

@@ -10,7 +10,6 @@ import { showMoment } from '../../../lib/moment.ts';
 import type { PostgresqlClone } from '../../../model/clone.ts';
 import { OperatorError } from '../../../model/errors.ts';
 import type { Repository } from '../../../model/repository.ts';
-import { transferShare } from '../../../model/transfer.ts';
 import type { BackupOptions, CloneRequest } from '../../backups.ts';
 import { hasOwnBackups, recordOf } from '../../clone/origin.ts';
 import { openTask } from '../../clone/task.ts';
@@ -44,10 +43,9 @@ const openOrigin = ({ options, opened, service, clone }: CloneJob, kind: string)
   );
 
 const readHost = async ({ options: { signal }, opened, clone }: CloneJob) => {
-  const { ports, identity, config } = await opened.agent.assembly(signal);
+  const { ports, identity } = await opened.agent.assembly(signal);
   const secret = await ports.secrets.bundle({ signal, deadlineMs: 15_000 });
-  const { workers } = transferShare(await opened.adapters.machine.facts(config.host.memoryBytes), 'idle');
-  return { settings: clone.settingsOf(secret, identity.region, workers), ownRoles: clone.ownRoles(secret) };
+  return { settings: clone.settingsOf(secret, identity.region), ownRoles: clone.ownRoles(secret) };
 };
 
 /** A file of the backup, or the WAL that makes it consistent, is not in the repository. */

@@ -59,6 +59,7 @@ export const beforeCreating = (
   return [
     backup === undefined ? { ...pgbackrest, because: 'options.clone asks for it' } : pgbackrest,
     ...settings,
+    ...(backed === undefined ? [] : [archiveScriptFile(backed, facts)]),
     ...(isPhysical(input) ? first.map(forStandby) : first),
     ...(isHeld ? [] : create),
   ];
@@ -132,7 +133,7 @@ export const backupStages = (
       : []),
     pgbackrest,
     settingsWant(backed, facts),
-    ...(backed.isMember ? [archiveScriptFile(backed, facts)] : []),
+    archiveScriptFile(backed, facts),
     ...timerWants(timerFilesOf(service, 'backup')),
     ...repositoryWants(service, locationOf(repositoryOf(backed)), facts),
     ...(backed.isMember ? turnWants(service, facts, seen.isRunning === true) : []),

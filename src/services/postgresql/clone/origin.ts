@@ -88,7 +88,7 @@ const section = (name: string, options: Options): Text => [
 /** Only the sections of commands that read name the origin. For any other, the repository is a path that cannot exist. */
 const settingsOf =
   (input: Input, clone: CloneSettings): PostgresqlClone['settingsOf'] =>
-  (secret, home, workers) => {
+  (secret, home) => {
     const { datadir, socketDirectory } = serverOf(input);
     const pass = secret.credentials[originKeyName(clone, secret.credentials)]?.password;
     const origin = {
@@ -105,12 +105,7 @@ const settingsOf =
     return [
       heading,
       ...section('global', global),
-      ...readingCommands.flatMap((command) =>
-        section(`global:${command}`, {
-          ...origin,
-          ...(command === 'restore' && { 'process-max': `${workers}` }),
-        }),
-      ),
+      ...readingCommands.flatMap((command) => section(`global:${command}`, origin)),
       ...section('db', { 'pg1-path': datadir }),
     ];
   };
