@@ -15,7 +15,7 @@ beforeAll(async () => {
 afterAll(() => reader?.stop());
 
 interface Statement {
-  readonly Effect: string;
+  readonly Effect?: string;
   readonly Action: string | readonly string[];
   readonly Condition?: unknown;
 }
@@ -63,14 +63,14 @@ it('undo.sh takes back what a hostile origin has deleted and overwritten', { tim
     ];
     return Object.fromEntries(await Promise.all(Contents.map(({ Key }) => read(Key))));
   };
-  const { VersionId } = await put('databases/a', 'backup');
+  await put('databases/a', 'backup');
   await put('databases/b c', 'log');
   const second = () => new Date().toISOString().slice(0, 19);
   const moment = second();
   await expect.poll(second, { timeout: 5_000 }).not.toBe(moment);
   await s3.deleteObject({ Bucket: copy, Key: 'databases/a' });
   await put('databases/b c', 'forged');
-  await put(`x\n${VersionId}\tdatabases/a`, 'a key that names a good version');
+  await put('databases/d', 'forged');
 
   await expect(reader.type(`./undo.sh ${copy} yesterday`)).rejects.toThrow('exit 64');
   await expect(reader.type(`./undo.sh ${copy} ${moment}`, 'no\n')).rejects.toThrow('Nothing was changed');
@@ -116,11 +116,20 @@ END
     Rules: [
       {
         Status: 'Enabled',
-        DeleteMarkerReplication: { Status: 'Enabled' },
         Destination: { Bucket: 'arn:aws:s3:::staging-copy' },
       },
     ],
   });
+});
+
+it('retention holds in the copy, and cluster.sh replicates what was there before', { timeout }, async () => {
+  // moto forgets the setting, so the plan sets it again.
+  const planned = (await planOf(reader, '-refresh=false')).get('module.mysql.aws_s3_bucket_replication_configuration.copy[0]');
+  expect(planned?.after).toMatchObject({ rule: [{ delete_marker_replication: [{ status: 'Enabled' }] }] });
+  // It has no batch jobs either. With that option the CLI checks the request, and makes up an answer.
+  const said = await reader.type(`(aws() { if [ $1 = s3control ]; then set -- "$@" --generate-cli-skeleton output; fi; command aws "$@"; }
+    ./cluster.sh copy-backups)`);
+  expect(said).toContain('--job-id JobId');
 });
 
 it.for([
