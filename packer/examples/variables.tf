@@ -15,6 +15,12 @@ variable "image" {
   description = "The id of the image that Packer made."
 }
 
+variable "image_rollout" {
+  type        = string
+  default     = "refresh"
+  description = "How running hosts get a new image. refresh: an instance refresh replaces them, and copies all data. root-volume: Terraform starts no refresh, whatever you edit, and you run the output image_command."
+}
+
 variable "public_key" {
   type        = string
   default     = null
@@ -63,6 +69,24 @@ variable "data_max_gb" {
   description = "The size up to which a data volume grows as it fills, in GiB. Without it, none grows."
 }
 
+variable "data_throughput" {
+  type        = number
+  default     = null
+  description = "The throughput of each host's data volume: 125 to 2000 MiB/s, and at most a quarter of data_iops. Without it, 125."
+}
+
+variable "data_iops" {
+  type        = number
+  default     = null
+  description = "The operations a second of each host's data volume: 3000 to 80000, and at most 500 for each GiB. Without it, 3000."
+}
+
+variable "root_gb" {
+  type        = number
+  default     = null
+  description = "The size of each host's root volume, in GiB. Without it, data_gb and 16 more. With less, backups are verified on the data volume: see docs/size.md. The image must then be of release 0.5.0 or later."
+}
+
 variable "routers" {
   type        = bool
   default     = false
@@ -102,4 +126,31 @@ variable "cloudwatch" {
   type        = bool
   default     = false
   description = "Send metrics to CloudWatch, and create alarms that notify alert_topic. It costs about 27 US dollars a month: see docs/cloudwatch.md. An image of release 0.4.0 or earlier does not start with it."
+}
+
+variable "backup_copy" {
+  type        = object({ bucket = string, account = string })
+  default     = null
+  description = "A bucket in another account or region that keeps a copy of the backups. The folder backup-copy creates it, and prints this value."
+}
+
+variable "backup_readers" {
+  type        = list(string)
+  default     = []
+  description = "The ids of other accounts whose clusters may be clones of this one."
+}
+
+variable "clone_from" {
+  type = object({
+    bucket   = string
+    prefix   = optional(string)
+    of       = optional(string)
+    region   = optional(string)
+    to       = optional(string)
+    backup   = optional(string)
+    sql      = optional(string)
+    recovery = optional(bool)
+  })
+  default     = null
+  description = "For a new cluster: the bucket of another, or a copy of it, whose backups it begins from. sql names a file here. docs/terraform.md has the keys. The image must be of release 0.5.0 or later."
 }

@@ -39,7 +39,7 @@ export interface BackupSettings {
   readonly acceptsUnencrypted?: boolean;
   /** The backup that a new cluster without data starts from, as `parseBegin` reads it. Absent: it starts empty. */
   readonly begin?: string;
-  /** A directory with room for all data, for MySQL's temporary copy and for scheduled test restores. Default: /var/tmp. */
+  /** A directory with room for all data, or `dataVolume`, for MySQL's temporary copy and for scheduled test restores. Default: /var/tmp. */
   readonly scratch?: string;
   readonly server: {
     readonly socket: string;
@@ -91,13 +91,22 @@ export interface Begin {
   readonly moment?: number;
 }
 
+const beginsClone = 'clone of ';
+
+/** Stands in the place of a backup's id. `fingerprint` changes with the option, so that a corrected one starts the work again. */
+export const cloneBegin = (of: string, fingerprint: string): string => `${beginsClone}${of} (${fingerprint})`;
+
+export const isCloneBegin = (which: string): boolean => which.startsWith(beginsClone);
+
 /** Describes a value of `begin` for messages. */
 export const describeBegin = (text: string): string =>
   text === sourceBegin
     ? 'the source'
-    : text.startsWith('latest')
-      ? `the newest backup${text.slice('latest'.length)}`
-      : `backup ${text}`;
+    : isCloneBegin(text)
+      ? "the origin's backup"
+      : text.startsWith('latest')
+        ? `the newest backup${text.slice('latest'.length)}`
+        : `backup ${text}`;
 
 /** Describes a target for messages and reports. */
 export const describeTarget = (target: BackupTarget): string =>

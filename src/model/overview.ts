@@ -1,5 +1,6 @@
 /** The overview of a cluster, which `agent status` prints first and the web page draws. */
 
+import type { CloneRecord } from './clone.ts';
 import type { ImageAge } from './image.ts';
 import type { ScheduledRestart } from './maintenance.ts';
 import type { Notice } from './notice.ts';
@@ -59,8 +60,11 @@ export interface OverviewMember {
 const workingBytesPerSecond = 256 * 1024;
 
 /** Whether its disk shows that a copy, a restore, a crash recovery or a shutdown advances. */
-export const isDiskWorking = ({ diskBytesPerSecond = 0 }: OverviewMember): boolean =>
-  diskBytesPerSecond >= workingBytesPerSecond;
+export const isDiskWorking = ({
+  diskBytesPerSecond = 0,
+}: {
+  readonly diskBytesPerSecond?: number | undefined;
+}): boolean => diskBytesPerSecond >= workingBytesPerSecond;
 
 /** A service of this host that needs no cluster. */
 export interface OverviewService {
@@ -188,6 +192,8 @@ export interface Overview {
   readonly backlog?: OverviewBacklog;
   /** The cluster is a standby: read-only, and following this server. */
   readonly source?: SourceStatus;
+  /** The data began as that of another cluster. */
+  readonly clone?: CloneRecord;
   /** If any host reports the option source: those that do not. */
   readonly withoutSource?: readonly string[];
   /** A failover or a switchover is under way. */

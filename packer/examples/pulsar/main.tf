@@ -20,9 +20,11 @@ module "pulsar" {
   name          = var.name
   network       = module.network
   image         = var.image
+  image_rollout = var.image_rollout
   ssh           = var.public_key != null
   public_key    = var.public_key
   instance_type = var.instance_type
+  root_gb       = var.root_gb
   user_data     = replace(file("${path.module}/user-data.yaml"), "events", var.name)
   policy        = replace(file("${path.module}/policy.json"), "events", var.name)
   cloudwatch    = var.cloudwatch ? { topic = var.alarm_topic } : null
@@ -40,7 +42,7 @@ module "pulsar" {
   }
 
   volumes = {
-    f = { path = "/var/lib/bookkeeper", gb = var.data_gb }
+    f = { path = "/var/lib/bookkeeper", gb = var.data_gb, throughput = var.data_throughput, iops = var.data_iops }
     g = { path = "/var/lib/zookeeper", gb = 20 }
   }
 

@@ -9,6 +9,7 @@ import { profileOf } from '../../config/profiles.ts';
 import type { ArbiterView, Unblocked, UnblockRequest } from '../../model/arbiter.ts';
 import type { BackupSettings } from '../../model/backup.ts';
 import type { CallContext } from '../../model/call.ts';
+import type { Clone } from '../../model/clone.ts';
 import type { AgentConfig } from '../../model/config.ts';
 import type { DnsName } from '../../model/dns.ts';
 import type { DrillSettings } from '../../model/drill.ts';
@@ -115,6 +116,8 @@ export interface BoundService {
   readonly drains: boolean;
   /** Whether no other host needs this host's data any more. */
   isDrained(facts: Facts): boolean;
+  /** How much they have yet to copy. */
+  leftToDrain?(facts: Facts): number | undefined;
   /** What the launch hook waits for besides this host's health. */
   launchCondition?(facts: Facts): HookCondition | undefined;
   /** Whether the server may reach the instance metadata; undefined without a server, or while that is not known. */
@@ -149,6 +152,8 @@ export interface BoundService {
   readonly places?: DataPlaces | undefined;
   /** The backup settings, if the service's data is backed up. */
   readonly backup?: BackupSettings | undefined;
+  /** Set if the service begins with the backups of another. */
+  readonly clone?: Clone | undefined;
   /** The pgBackRest repository, if the service has one. */
   readonly repository?: Repository | undefined;
   /** Returns the settings that `agent drill` needs; empty if the service takes no part in a failover. */
@@ -182,6 +187,7 @@ const bindOperations = <Options, Observed>(
     mainUnit: (facts) => profile.mainUnit?.(at(facts), own(facts)),
     arbiter: (facts) => profile.arbiter?.viewCluster(at(facts), facts, own(facts)),
     isDrained: (facts) => profile.data?.isDrained?.(at(facts), facts, own(facts)) ?? true,
+    leftToDrain: (facts) => profile.data?.leftToDrain?.(at(facts), facts, own(facts)),
     launchCondition: (facts) => profile.data?.launchCondition?.(at(facts), facts, own(facts)),
     recovers: (facts) => profile.data?.recovers?.(at(facts), facts, own(facts)),
     switchOver: (facts, plan, ports, ctx) => profile.arbiter?.switchOver(at(facts), facts, plan, ports, ctx),
@@ -240,6 +246,7 @@ const bound = <Options, Observed>(
     loaded: () => profile.loaded?.(whole.input) ?? [],
     places: profile.data?.places?.(whole.input),
     backup: profile.data?.backup?.(whole.input),
+    clone: profile.data?.clone?.(whole.input),
     repository: profile.data?.repository?.(whole.input),
     drains: profile.data?.isDrained !== undefined,
     observe: async (base, ports, ctx) => {

@@ -11,6 +11,7 @@ import type { Templating } from '../../config/profiles.ts';
 import type { ArbiterView, Unblocked, UnblockRequest } from '../../model/arbiter.ts';
 import type { BackupSettings } from '../../model/backup.ts';
 import type { CallContext } from '../../model/call.ts';
+import type { Clone } from '../../model/clone.ts';
 import type { AgentConfig } from '../../model/config.ts';
 import type { DnsName } from '../../model/dns.ts';
 import type { DrillSettings } from '../../model/drill.ts';
@@ -218,6 +219,8 @@ export interface DataOperations<Options, Observed> {
   readonly donorCommand?: PureOperation<Options, Observed, readonly string[] | undefined>;
   /** Returns the backup settings; undefined if no backup is configured. Pure. */
   readonly backup?: (input: ProfileInput<Options>) => BackupSettings | undefined;
+  /** Returns what the job that makes a clone needs; undefined without the option `clone`. Pure. */
+  readonly clone?: (input: ProfileInput<Options>) => Clone | undefined;
   /** Returns the repository of a service that pgBackRest backs up. Pure. */
   readonly repository?: (input: ProfileInput<Options>) => Repository | undefined;
   /**
@@ -230,6 +233,8 @@ export interface DataOperations<Options, Observed> {
    * that cannot be read, the host counts as needed.
    */
   readonly isDrained?: PureOperation<Options, Observed, boolean>;
+  /** How much the other hosts have yet to copy before that, in any unit; undefined if it is not known. */
+  readonly leftToDrain?: PureOperation<Options, Observed, number | undefined>;
   /** What must happen before a new host goes into service, which lets an instance refresh take the next one. */
   readonly launchCondition?: PureOperation<Options, Observed, HookCondition | undefined>;
 }

@@ -41,6 +41,8 @@ resource "aws_launch_template" "this" {
     ebs {
       volume_type           = "gp3"
       volume_size           = var.root_gb
+      throughput            = var.root_throughput
+      iops                  = var.root_throughput == null ? null : max(3000, 4 * var.root_throughput)
       encrypted             = true
       delete_on_termination = true
     }
@@ -53,6 +55,8 @@ resource "aws_launch_template" "this" {
       ebs {
         volume_type           = "gp3"
         volume_size           = block_device_mappings.value.gb
+        throughput            = block_device_mappings.value.throughput
+        iops                  = block_device_mappings.value.iops
         encrypted             = true
         delete_on_termination = false
       }
@@ -71,6 +75,10 @@ resource "aws_launch_template" "this" {
   }
 
   lifecycle {
+    precondition {
+      condition     = length("#cloud-config\n${yamlencode(local.cloud_config)}") <= 16384
+      error_message = "The user data has ${length(yamlencode(local.cloud_config))} characters, and EC2 takes 16 KiB. Put large files, such as a clone's SQL, into the image."
+    }
     precondition {
       condition     = try(local.config.cluster.name == var.name && local.config.secrets.credentials == var.secret.name, false)
       error_message = "The configuration must have cluster.name \"${var.name}\" and secrets.credentials \"${var.secret.name}\". To name a new cluster, set the variable name."

@@ -6,6 +6,7 @@ import { parsed } from '../../../config/values.ts';
 import { clusterHasDefault } from '../../../failover/lossless/origin.ts';
 import { showDuration } from '../../../lib/quantity.ts';
 import { type BackupSettings, defaultVerifyMs, parseTarget } from '../../../model/backup.ts';
+import type { MysqlClone } from '../../../model/clone.ts';
 import type { RoleRecord } from '../../../model/roles.ts';
 import {
   archiveInterval,
@@ -15,12 +16,14 @@ import {
   hour,
   isBelow,
   keepOption,
-  plainPath,
+  scratchPlace,
   text,
   verifyInterval,
 } from '../../common/backup-options.ts';
+import { cloneProblems, cloneSettingsOf } from '../../common/clone-option.ts';
 import { variableName } from '../settings/reserved.ts';
 import { bytesOf } from '../settings/sizes.ts';
+import type { CloneOption } from './clone-option.ts';
 
 const timeOfDay = (value: string): number | undefined => {
   const [, hours, minutes] = /^([01]\d|2[0-3]):([0-5]\d)$/.exec(value) ?? [];
@@ -79,9 +82,9 @@ export const backupSchema = z
       {
         ...described.scratch,
         description:
-          'a directory on a disk of this host with room for all data: verify restores it there, and MySQL copies it there before it is stored; absent: /var/tmp',
+          'a directory on a disk of this host with room for all data, or data-volume: verify restores it there, and MySQL copies it there before it is stored; absent: /var/tmp',
       },
-      text(plainPath),
+      text(scratchPlace),
     ).optional(),
     begin: parsed(
       'text',
@@ -111,6 +114,8 @@ interface Options {
   readonly buffer_pool_share: number;
   readonly settings: { readonly [variable: string]: string | number | boolean };
   readonly backup?: Backup | undefined;
+  readonly clone?: CloneOption | undefined;
+  readonly users?: object | undefined;
 }
 
 type Backup = z.output<typeof backupSchema>;
@@ -141,7 +146,9 @@ const closedToServers = [
 const scratchProblems = (scratch: string | undefined, datadir: string): readonly string[] => {
   if (scratch === undefined) return [];
   if (isBelow(scratch, datadir))
-    return [`backup.scratch: ${datadir} is the data directory: name a directory outside of it`];
+    return [
+      `backup.scratch: ${datadir} is the data directory: name a directory outside of it, or data-volume`,
+    ];
   const closed = closedToServers.find((top) => isBelow(scratch, top));
   return closed === undefined
     ? []
@@ -184,11 +191,42 @@ export const verifyOf = (
     : undefined;
 };
 
+const serverOf = (options: Options): BackupSettings['server'] => {
+  const { dialect, socket, datadir } = options;
+  return { socket, datadir, dialect, ...poolOf(options) };
+};
+
+export const cloneOf = (options: Options): MysqlClone | undefined =>
+  options.clone && {
+    ...cloneSettingsOf(options.clone),
+    acceptsUnencrypted: options.clone.accept_unencrypted,
+    kind: 'mysql',
+    users: Object.keys(options.users ?? {}),
+    server: serverOf(options),
+  };
+
+export const problemsOfClone = (
+  {
+    clone,
+    backup,
+    source,
+    adopt,
+  }: Options & { readonly source?: object | undefined; readonly adopt: boolean },
+  cluster: string,
+): readonly string[] => {
+  if (clone === undefined) return [];
+  const rival = source === undefined ? adopt && 'adopt' : 'source';
+  return [
+    ...cloneProblems(clone, clone.of, backup && { target: backup.target, folder: cluster }, 'cluster.name'),
+    ...(rival ? [`clone: ${rival} gives the cluster its first data too: remove one of them`] : []),
+  ];
+};
+
 export const backupOf = (options: Options): BackupSettings | undefined => {
-  const { dialect, socket, datadir, backup } = options;
+  const { backup } = options;
   if (backup === undefined) return undefined;
   const { every, cron, at, ...place } = backup;
   const more = { ...(cron === undefined ? {} : { cron }), ...(at === undefined ? {} : { at }) };
   const schedule = every === undefined ? {} : { schedule: { every, ...more } };
-  return { ...place, ...schedule, server: { socket, datadir, dialect, ...poolOf(options) } };
+  return { ...place, ...schedule, server: serverOf(options) };
 };
