@@ -2,7 +2,7 @@
  * Clones of a PostgreSQL server from its bucket: a masked single server, a recovery from an incomplete copy of the bucket, and a cluster with
  * backups of its own. Each test builds on the one before.
  */
-import { cloneToSingleServer } from '../../support/journey/clone.ts';
+
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { type Host, withAgent, withPackages } from '../../../lab/bed/index.ts';
 import {
@@ -32,6 +32,7 @@ import {
   untilStatusSays,
   writer,
 } from '../../support/clones.ts';
+import { cloneToSingleServer } from '../../support/journey/clone.ts';
 import { configure, once, secretPath, sql, writeSecret } from '../../support/postgresql/index.ts';
 
 const patiently = { timeout: 400_000, interval: 2_000 };

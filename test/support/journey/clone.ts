@@ -18,7 +18,9 @@ export const cloneToSingleServer = async (bed: Bed, primary: Host, more: object 
   await host.writeFile('/etc/hostkeel/mask.sql', 'UPDATE cloned SET word = upper(word)');
   await writeSecret(host, { db: 'password-of-staging' });
   const clone = { of: 'db', from, to, sql: '/etc/hostkeel/mask.sql' };
-  await configure(host, { db: { profile: 'postgresql', options: { database: 'shop', memory: '256MiB', clone, ...more } } });
+  await configure(host, {
+    db: { profile: 'postgresql', options: { database: 'shop', memory: '256MiB', clone, ...more } },
+  });
   await host.boot('started');
   expect(await untilStatusSays(host, 'is healthy')).toContain(`a clone of db at ${to} UTC`);
   expect(await sql(host, 'TABLE cloned', 'shop')).toBe('BEFORE');

@@ -1,5 +1,7 @@
 /** Takes from restored data what would reach its origin, or let the origin's passwords in. It runs on a private server. */
+
 import type { Row } from '../../../host/sql/port.ts';
+import { batches } from '../../../lib/batches.ts';
 import { encodeText } from '../../../model/secret.ts';
 import type { Found } from '../../clone/origin.ts';
 import type { DialectName } from '../full/manifest.ts';
@@ -44,13 +46,34 @@ const disableEvents = async (ask: Ask): Promise<Found> => {
   return { what: 'events', names: events.map(shown), remedy: 'ALTER DEFINER = USER EVENT NAME ENABLE' };
 };
 
-/** These keep no rows here, and their definitions have the address and the password of a server that does. */
-const remoteTables = `SELECT table_schema AS db, table_name AS name FROM information_schema.tables
-  WHERE engine IN ('FEDERATED', 'SPIDER', 'SPHINX')
-    OR engine = 'CONNECT' AND LOWER(create_options) REGEXP 'table_type.?=.?(mysql|odbc|jdbc|mongo|rest)' ORDER BY 1, 2`;
+/**
+ * The tables of these engines, with a further column of information_schema.tables as `more`. For most columns MariaDB opens every table
+ * that the query does not exclude by name, and a FEDERATED one then fails without its server.
+ */
+export const tablesOf = async (
+  ask: Ask,
+  engines: readonly string[],
+  more?: string,
+): Promise<readonly Row[]> => {
+  const select = 'SELECT table_schema AS db, table_name AS name, table_type AS kind';
+  const tables =
+    await ask(`${select} FROM information_schema.tables WHERE engine IN (${engines.map(quote).join(', ')})
+    AND table_schema NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema') ORDER BY 1, 2`);
+  if (more === undefined) return tables;
+  const one = ({ db, name }: Row): string =>
+    `${select}, ${more} AS more FROM information_schema.tables WHERE table_schema = ${quote(db)} AND table_name = ${quote(name)}`;
+  const rows: Row[] = [];
+  for (const some of batches(tables, 50)) rows.push(...(await ask(some.map(one).join(' UNION ALL '))));
+  return rows;
+};
 
+/** These tables keep no rows here, and their definitions have the address and the password of a server that does. */
 const dropRemote = async (ask: Ask): Promise<readonly Found[]> => {
-  const tables = await ask(remoteTables);
+  const connected = await tablesOf(ask, ['CONNECT'], 'create_options');
+  const tables = [
+    ...(await tablesOf(ask, ['FEDERATED', 'SPIDER', 'SPHINX'])),
+    ...connected.filter(({ more }) => /table_type\W+(mysql|odbc|jdbc|mongo|rest)/i.test(String(more))),
+  ];
   for (const table of tables) await ask(`DROP TABLE ${qualified(table)}`);
   const servers = await ask('SELECT server_name AS name FROM mysql.servers ORDER BY 1');
   for (const { name } of servers) await ask(`DROP SERVER ${quote(name)}`);

@@ -18,7 +18,7 @@ import { startScratch } from '../servers/mariadb/scratch-server.ts';
 import { mysqlPrograms } from '../servers/mysql/programs.ts';
 import { startMysqlScratch } from '../servers/mysql/scratch-server.ts';
 import { causeOf, endOf, type OwnServer } from '../servers/own-server.ts';
-import { type Ask, detach, qualified, quote } from './detach.ts';
+import { type Ask, detach, qualified, quote, tablesOf } from './detach.ts';
 
 export interface Preparing {
   readonly dialect: DialectName;
@@ -51,10 +51,8 @@ const start = (directory: string, { dialect, poolBytes, sql, signal }: Preparing
     : startScratch(directory, { sql, signal, settings });
 };
 
-const tablesQuestion = `SELECT table_schema AS db, table_name AS name, table_type AS kind,
-  CONCAT_WS(' ', create_time, update_time) AS times FROM information_schema.tables
-  WHERE table_type IN ('BASE TABLE', 'SYSTEM VERSIONED')
-    AND table_schema NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')`;
+const withTimes = (ask: Ask) =>
+  tablesOf(ask, ['InnoDB', 'Aria', 'MyISAM'], "CONCAT_WS(' ', create_time, update_time)");
 
 /** Afterwards each table that the task has changed is written anew, because its pages and its history still have the former values. */
 const runTask = async (
@@ -63,7 +61,7 @@ const runTask = async (
   task: Task,
   { dialect, signal, doing }: Preparing,
 ): Promise<void> => {
-  const before = new Map((await ask(tablesQuestion)).map((table) => [qualified(table), table['times']]));
+  const before = new Map((await withTimes(ask)).map((table) => [qualified(table), table['more']]));
   // Those times are in whole seconds.
   await sleep(1_000, undefined, { signal });
   doing(`running ${task.path}`);
@@ -71,9 +69,9 @@ const runTask = async (
   const client = [`--socket=${socket}`, '--user=root', '--binary-mode', '--default-character-set=utf8mb4'];
   const argv = ['setpriv', '--pdeathsig=KILL', '--', ...serverKinds[dialect].clients.load, ...client];
   await task.run((input) => runChild(argv, { input, signal, deadlineMs: Number.POSITIVE_INFINITY }));
-  for (const table of await ask(tablesQuestion)) {
+  for (const table of await withTimes(ask)) {
     const name = qualified(table);
-    if (before.get(name) === table['times']) continue;
+    if (before.get(name) === table['more']) continue;
     doing(`rewriting ${name}, which ${task.path} has changed`);
     if (table['kind'] === 'SYSTEM VERSIONED') await ask(`DELETE HISTORY FROM ${name}`);
     if (dialect === 'mariadb')
