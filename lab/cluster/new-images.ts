@@ -33,7 +33,7 @@ const neverStarts = {
 const tagsOf = async (hosts: readonly Host[]): Promise<{ readonly [name: string]: string }> => {
   const host = hosts.find((one) => one.leaderPid() !== undefined);
   if (host === undefined) throw new Error('no host runs that could tell the tags of its image');
-  return JSON.parse(await host.run(['agent', 'image', 'tags', '--json'])).tags;
+  return JSON.parse(await host.run(['agent', 'image', 'tags', '--format', 'json'])).tags;
 };
 
 /** Answers its id. By default it has the bed's image, and the tags that a running host observes. */

@@ -8,7 +8,7 @@ import { blankDevice } from '../../../lab/bed/blank-device.ts';
 import { createBed, type Host } from '../../../lab/bed/index.ts';
 import { top } from '../../../lab/bed/paths.ts';
 import { type Cluster, idOf } from '../../../lab/cluster/cluster.ts';
-import { clusterImage } from '../../../lab/cluster/images.ts';
+import { debian13Image } from '../../../lab/cluster/images.ts';
 import { agent, overviewOf, until, untilConverged } from '../../../lab/cluster/look.ts';
 import { attachDataVolumes, imageIdOf, registerImage } from '../../../lab/cluster/new-images.ts';
 import { settledCluster } from '../../../lab/cluster/standing.ts';
@@ -127,7 +127,7 @@ it(
 it(
   "cloud-init runs the user data again on a new root, and the modules' script mounts the volume as it is",
   async () => {
-    const bed = await createBed({ name: 'root-cloud-init', image: await clusterImage() });
+    const bed = await createBed({ name: 'root-cloud-init', image: await debian13Image() });
     onTestFinished(bed.down, 120_000);
     const aws = await startAwsIn(bed);
     onTestFinished(aws.stop);
