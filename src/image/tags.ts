@@ -5,8 +5,6 @@ import type { Processes } from '../host/processes/port.ts';
 import type { CallContext } from '../model/call.ts';
 import { OperatorError } from '../model/errors.ts';
 import { type ImageTags, type InstalledServer, imageTagsOf } from '../model/image-tags.ts';
-import { listIf } from '../services/common/observe.ts';
-import { versionOf } from '../services/pulsar/java/installed-version.ts';
 
 interface Ports {
   readonly files: Files;
@@ -24,6 +22,9 @@ const ask = async ({ processes }: Ports, argv: readonly string[], pattern: RegEx
     `install ${argv[0]} again, or remove it`,
   );
 };
+
+const listIf = async (files: Files, folder: string): Promise<readonly string[]> =>
+  (await files.exists(folder)) ? files.list(folder) : [];
 
 const existing = async (files: Files, paths: readonly string[]): Promise<readonly string[]> => {
   const there = await Promise.all(paths.map((path) => files.exists(path)));
@@ -77,7 +78,8 @@ const mysqlServers = async (ports: Ports, ctx: CallContext): Promise<readonly In
 };
 
 const pulsarServers = async ({ files }: Ports): Promise<readonly InstalledServer[]> => {
-  const version = await versionOf(files, { libraries: '/opt/pulsar/lib' }, 'pulsar-broker-common');
+  const jars = await listIf(files, '/opt/pulsar/lib');
+  const [version] = jars.flatMap((jar) => /pulsar-broker-common-(\d[\w.-]*)\.jar$/.exec(jar)?.[1] ?? []);
   return version === undefined ? [] : [{ product: 'pulsar', version }];
 };
 
