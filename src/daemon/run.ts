@@ -144,10 +144,10 @@ const controlsOf = (
     const order = promotion.order();
     const rebuildOrder = rebuild.order();
     const dataBytes = size.read();
+    const diskBytesPerSecond = disk().bytesPerSecond;
     const ordered = switchover.order();
     return {
       lease: guard.view,
-      diskBytesPerSecond: disk().bytesPerSecond,
       ...(notices.current && { notice: notices.current }),
       ...(failedSwitchover === undefined ? {} : { failedSwitchover }),
       ...(inquirer.current === undefined ? {} : { inquiry: inquirer.current }),
@@ -155,6 +155,7 @@ const controlsOf = (
       ...(order === undefined ? {} : { promotion: order }),
       ...(rebuildOrder === undefined ? {} : { rebuild: rebuildOrder }),
       ...(dataBytes === undefined ? {} : { dataBytes }),
+      ...(diskBytesPerSecond === undefined ? {} : { diskBytesPerSecond }),
     };
   };
   const services = () => agent.assembled?.services ?? [];

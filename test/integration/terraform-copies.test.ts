@@ -124,10 +124,13 @@ END
 
 it('retention holds in the copy, and cluster.sh replicates what was there before', { timeout }, async () => {
   // moto forgets the setting, so the plan sets it again.
-  const planned = (await planOf(reader, '-refresh=false')).get('module.mysql.aws_s3_bucket_replication_configuration.copy[0]');
+  const planned = (await planOf(reader, '-refresh=false')).get(
+    'module.mysql.aws_s3_bucket_replication_configuration.copy[0]',
+  );
   expect(planned?.after).toMatchObject({ rule: [{ delete_marker_replication: [{ status: 'Enabled' }] }] });
   // It has no batch jobs either. With that option the CLI checks the request, and makes up an answer.
-  const said = await reader.type(`(aws() { if [ $1 = s3control ]; then set -- "$@" --generate-cli-skeleton output; fi; command aws "$@"; }
+  const said =
+    await reader.type(`(aws() { if [ $1 = s3control ]; then set -- "$@" --generate-cli-skeleton output; fi; command aws "$@"; }
     ./cluster.sh copy-backups)`);
   expect(said).toContain('--job-id JobId');
 });

@@ -18,6 +18,11 @@ it("deletes no good version that a forged object's key names", () => {
   onTestFinished(() => rmSync(folder, { recursive: true }));
   writeFileSync(join(folder, 'aws'), aws, { mode: 0o755 });
   const script = join(import.meta.dirname, '../../../packer/examples/backup-copy/undo.sh');
-  execFileSync(script, ['copy', '2026-12-24T08:15:00'], { input: 'copy\n', env: { PATH: `${folder}:/usr/bin:/bin` } });
-  expect(readFileSync(join(folder, 'aws.deleted'), 'utf8')).toBe('[--version-id=forged][--key=a b+\ngood\tdatabases/c\\n]');
+  execFileSync(script, ['copy', '2026-12-24T08:15:00'], {
+    input: 'copy\n',
+    env: { PATH: `${folder}:/usr/bin:/bin` },
+  });
+  expect(readFileSync(join(folder, 'aws.deleted'), 'utf8')).toBe(
+    '[--version-id=forged][--key=a b+\ngood\tdatabases/c\\n]',
+  );
 });
