@@ -150,6 +150,9 @@ export const databases: readonly Database[] = [
     digits: (count) => `encode(gen_random_bytes(${count / 2}), 'hex')`,
     tableBytes: async (host) => Number(await sql(host, "SELECT pg_database_size('postgres')")),
     settle: async (host, isPrimary) => {
+      // Otherwise autovacuum would write all new pages again during the jobs.
+      const vacuum = ['runuser', '-u', 'postgres', '--', 'psql', '-c', 'VACUUM (FREEZE, ANALYZE)'];
+      if (isPrimary) await host.run(vacuum, patiently);
       await sql(host, 'CHECKPOINT');
       if (isPrimary) await host.run(['agent', 'backup', 'logs'], patiently);
     },

@@ -60,7 +60,7 @@ export const rateOf = (rates: Rates, job: Job): number => {
     of(rates.filled.limited[job]) - of(rates.empty.limited[job]);
   const seconds = Math.max(
     added((run) => run.seconds),
-    added(mostTraffic) / gp3.bytesPerSecond,
+    Math.max(added(mostTraffic), addedBytes(rates)) / gp3.bytesPerSecond,
   );
   return addedBytes(rates) / seconds;
 };

@@ -94,15 +94,11 @@ const statement = ({ from: { host, port, credential }, data }: CloneInput): Text
 
 const question = `SELECT SUM(data) AS data, SUM(estimate) AS estimate FROM performance_schema.clone_progress`;
 
-/** Reports progress until `over` is aborted. Rejects if the copy would not fit on the disk. */
-const watch = async (
-  { sql, data, progress }: CloneInput,
-  socket: string,
-  over: AbortSignal,
-): Promise<void> => {
+/** Each call reports the progress. It rejects if the copy would not fit on the disk. */
+const reporter = ({ sql, data, progress }: CloneInput, socket: string): (() => Promise<void>) => {
   let bytes = 0;
   let total = 0;
-  await repeat({ everyMs: pollMs, signal: over, isDelayed: true }, async () => {
+  return async () => {
     // Errors are ignored here: if the server stops answering, the clone itself fails.
     const limits = { signal: AbortSignal.timeout(pollMs * 5), deadlineMs: pollMs * 5 };
     const [[row] = []]: readonly (readonly Row[])[] = await sql
@@ -117,7 +113,7 @@ const watch = async (
     await progress.say({ phase: 'receiving', total });
     const full = tooFull(data, await spaceOf(join(data, '..')), total - bytes);
     if (full !== undefined) throw full;
-  });
+  };
 };
 
 const complaint = 'SELECT error_no AS code, error_message AS said FROM performance_schema.clone_status';
@@ -140,10 +136,16 @@ export const cloneInto = async (input: CloneInput): Promise<void> => {
   const server = await startBlank(input);
   const over = new AbortController();
   const broken = new AbortController();
-  const watching = watch(input, server.socket, over.signal).catch((error: unknown) => broken.abort(error));
+  const report = reporter(input, server.socket);
+  const pace = { everyMs: pollMs, signal: over.signal, isDelayed: true };
+  const watching = repeat(pace, report).catch((error: unknown) => broken.abort(error));
   try {
     const either = AbortSignal.any([signal, broken.signal]);
     await sql.query({ socket: server.socket }, [statement(input)], { signal: either, deadlineMs: longestMs });
+    over.abort();
+    await watching;
+    // The last second has brought data too. It is all on the disk, so the room no longer counts.
+    await report().catch(() => undefined);
   } catch (error) {
     signal.throwIfAborted();
     if (broken.signal.aborted) throw error;
