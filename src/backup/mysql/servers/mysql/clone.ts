@@ -137,7 +137,7 @@ export const cloneInto = async (input: CloneInput): Promise<void> => {
   const over = new AbortController();
   const broken = new AbortController();
   const report = reporter(input, server.socket);
-  const pace = { everyMs: pollMs, signal: over.signal, isDelayed: true };
+  const pace = { everyMs: pollMs, signal: over.signal, isDelayed: true } as const;
   const watching = repeat(pace, report).catch((error: unknown) => broken.abort(error));
   try {
     const either = AbortSignal.any([signal, broken.signal]);
