@@ -1,5 +1,5 @@
 /** PostgreSQL's backups, restores and copies when they take long: they wait, show the time left, and end at a standstill. */
-import { appendFileSync, readFileSync, rmSync } from 'node:fs';
+import { appendFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -10,6 +10,7 @@ import { restoreWith } from '../../../src/backup/pgbackrest/restore.ts';
 import { archiveNow, openRepositoryCatalog, takeBackup } from '../../../src/backup/pgbackrest/take.ts';
 import { routeTo } from '../../../src/backup/pgbackrest/timelines.ts';
 import { runAsServer } from '../../../src/backup/pgbackrest/tool.ts';
+import { archiveScript, archiveScriptPath } from '../../../src/services/postgresql/backup/archive-script.ts';
 import { restoreScript } from '../../../src/services/postgresql/backup/desired-fill.ts';
 import { parseFillOutput } from '../../../src/services/postgresql/cluster/fill-output.ts';
 import { rewindFunction } from '../../../src/services/postgresql/cluster/rewind-script.ts';
@@ -74,6 +75,7 @@ describe('with PostgreSQL', { timeout: 200_000 }, () => {
     const { a } = await startArchivingServers();
     await backUp(a);
     appendFileSync(a.work.repository.configPath, 'archive-timeout=4\n');
+    writeFileSync(archiveScriptPath(a.work.repository), archiveScript(a.work.repository, false, 1));
     const archiver = "SELECT pid FROM pg_stat_activity WHERE backend_type = 'archiver'";
     await a.sql(`ALTER SYSTEM SET archive_command = 'sleep 0.3; ${await a.sql('SHOW archive_command')}'`);
     await a.run('pg_ctl', 'reload');
