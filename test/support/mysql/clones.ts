@@ -129,7 +129,7 @@ export const singleClones = (server: ServerName, size: number) => {
     const add = () =>
       sql(
         origin,
-        `INSERT INTO shop.orders (item) SELECT MD5(CONCAT(NOW(6), a.d, b.d)) FROM ${digits} a, ${digits} b`,
+        `USE shop; INSERT INTO orders (item) SELECT CONCAT(NOW(6), a.d, b.d) FROM ${digits} a, ${digits} b`,
       );
     await add();
     await sh(origin, 'agent backup now --here');
@@ -198,7 +198,7 @@ export const singleClones = (server: ServerName, size: number) => {
     await vi.waitFor(async () => expect(await logsIn(single, 'app', cloneSecret.app)).toBe(true), patiently);
     expect(await orders(single)).toBe(world.early);
     expect(await sql(single, 'SELECT email FROM shop.people WHERE id = 7')).toBe('7@example.com');
-    expect.soft(await filesWithPersonal(single, '/var/lib/mysql')).toBe('');
+    expect(await filesWithPersonal(single, '/var/lib/mysql')).toBe('');
     await sql(single, 'ALTER USER analyst ACCOUNT UNLOCK');
     for (const [user, password] of Object.entries({ ...originSecret, analyst: 'analyst-of-origin' }))
       expect(await logsIn(single, user, password), user).toBe(false);

@@ -11,7 +11,7 @@ export type Ask = (...statements: readonly string[]) => Promise<readonly Row[]>;
 
 export const quote = (value: unknown): string => `'${encodeText(String(value), 'sql')}'`;
 
-const quoteName = (name: unknown): string => `\`${String(name).replaceAll('`', '``')}\``;
+export const quoteName = (name: unknown): string => `\`${String(name).replaceAll('`', '``')}\``;
 
 export const qualified = ({ db, name }: Row): string => `${quoteName(db)}.${quoteName(name)}`;
 

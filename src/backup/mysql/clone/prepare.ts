@@ -7,6 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { rm } from '../../../host/files/guarded.ts';
 import { runChild } from '../../../host/processes/child.ts';
 import type { Sql } from '../../../host/sql/port.ts';
+import { again, poll } from '../../../lib/poll.ts';
 import type { CloneRecord, MysqlClone } from '../../../model/clone.ts';
 import { OperatorError } from '../../../model/errors.ts';
 import type { Doing } from '../../backups.ts';
@@ -18,7 +19,7 @@ import { startScratch } from '../servers/mariadb/scratch-server.ts';
 import { mysqlPrograms } from '../servers/mysql/programs.ts';
 import { startMysqlScratch } from '../servers/mysql/scratch-server.ts';
 import { causeOf, endOf, type OwnServer } from '../servers/own-server.ts';
-import { type Ask, detach, qualified, quote, tablesOf } from './detach.ts';
+import { type Ask, detach, qualified, quote, quoteName, tablesOf } from './detach.ts';
 
 export interface Preparing {
   readonly dialect: DialectName;
@@ -53,6 +54,31 @@ const start = (directory: string, { dialect, poolBytes, sql, signal }: Preparing
 
 const withTimes = (ask: Ask) =>
   tablesOf(ask, ['InnoDB', 'Aria', 'MyISAM'], "CONCAT_WS(' ', create_time, update_time)");
+
+/** MySQL truncates an undo tablespace that is set inactive. Two must stay active, so a spare one stands in. */
+const emptyUndo = async (ask: Ask, signal: AbortSignal): Promise<void> => {
+  const spaces = (state: string) =>
+    ask(
+      `SELECT name AS name FROM information_schema.innodb_tablespaces WHERE space_type = 'Undo' AND state = '${state}'`,
+    );
+  const empty = async (name: unknown): Promise<void> => {
+    await ask(`ALTER UNDO TABLESPACE ${quoteName(name)} SET INACTIVE`);
+    await poll({ everyMs: 200, signal }, async () =>
+      (await spaces('inactive')).length === 0 ? undefined : again,
+    );
+  };
+  const used = await spaces('active');
+  await ask(
+    'SET GLOBAL innodb_purge_rseg_truncate_frequency = 1',
+    "CREATE UNDO TABLESPACE hostkeel_spare ADD DATAFILE 'hostkeel_spare.ibu'",
+  );
+  for (const { name } of used) {
+    await empty(name);
+    await ask(`ALTER UNDO TABLESPACE ${quoteName(name)} SET ACTIVE`);
+  }
+  await empty('hostkeel_spare');
+  await ask('DROP UNDO TABLESPACE hostkeel_spare');
+};
 
 /** Afterwards each table that the task has changed is written anew, because its pages and its history still have the former values. */
 const runTask = async (
@@ -118,6 +144,7 @@ export const prepareClone = async (directory: string, preparing: Preparing): Pro
   try {
     const found = isRecovery ? [] : await detach(ask, dialect, users);
     if (task !== undefined) await runTask(ask, server.socket, task, preparing);
+    if (task !== undefined && dialect === 'mysql') await emptyUndo(ask, signal);
     await ask(...recordStatements(preparing.recordOf(found)), 'SHUTDOWN');
     await endOf(server);
   } catch (error) {
