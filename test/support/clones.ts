@@ -1,7 +1,8 @@
 /** For tests of clones: an origin's bucket on a real S3 server in the bed, and what a person does on a clone's host. */
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { constants, zstdDecompressSync } from 'node:zlib';
 import { expect, vi } from 'vitest';
 import type { Bed, Host } from '../../lab/bed/index.ts';
 import { agent, until } from '../../lab/cluster/look.ts';
@@ -113,3 +114,23 @@ export const doctorOnOrigin = async (host: Host): Promise<string> => {
 /** The files below these directories that have a personal value. */
 export const filesWithPersonal = (host: Host, directories: string): Promise<string> =>
   sh(host, `grep -rlaF ${personal} ${directories} 2>/dev/null || true`);
+
+const zstdMagic = Buffer.from('28b52ffd', 'hex');
+
+/** Which of these words an unencrypted pgBackRest repository has. Its bundles are zstd frames, with maps of blocks between them. */
+export const wordsInRepository = (top: string, words: readonly string[]): readonly string[] => {
+  const found = new Set<string>();
+  for (const entry of readdirSync(top, { recursive: true, withFileTypes: true }).filter((one) =>
+    one.isFile(),
+  )) {
+    const stored = readFileSync(join(entry.parentPath, entry.name));
+    for (let at = stored.indexOf(zstdMagic); at >= 0; ) {
+      const next = stored.indexOf(zstdMagic, at + 1);
+      const frame = stored.subarray(at, next < 0 ? undefined : next);
+      const plain = zstdDecompressSync(frame, { finishFlush: constants.ZSTD_e_flush });
+      for (const word of words) if (plain.includes(word)) found.add(word);
+      at = next;
+    }
+  }
+  return [...found];
+};

@@ -3,6 +3,7 @@
  * backups of its own. Each test builds on the one before.
  */
 
+import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { type Host, withAgent, withPackages } from '../../../lab/bed/index.ts';
 import {
@@ -30,6 +31,7 @@ import {
   sh,
   startS3,
   untilStatusSays,
+  wordsInRepository,
   writer,
 } from '../../support/clones.ts';
 import { cloneToSingleServer } from '../../support/journey/clone.ts';
@@ -94,7 +96,7 @@ const untilBackedUp = (host: Host) =>
 
 beforeAll(async () => {
   const image = await withAgent(
-    await withPackages(await postgresqlPackages(), 'pg-cron', ['postgresql-17-cron', 'zstd']),
+    await withPackages(await postgresqlPackages(), 'pg-cron', ['postgresql-17-cron']),
   );
   cluster = await layCluster({ name: 'pg-clones', server: 'postgresql', image });
   origin = await cluster.bed.addHost({ name: 'origin', address: '10.77.0.31' });
@@ -307,11 +309,8 @@ it('forms a cluster whose replicas, backups and WAL have only masked rows, and l
   expect(await cloneRecordOn(primary)).toMatchObject({ of: 'shop', task });
   expect(await systemOf(primary)).not.toBe(seen.system);
   await vi.waitFor(() => sh(primary, 'agent backup logs && agent backup verify --logs'), patiently);
-  const stored =
-    "find /srv/backups -type f \\( -name '*.zst' -o -path '*/bundle/*' \\) -exec zstd -dcfq {} +";
-  expect(await sh(primary, `${stored} | grep -aoE '${personal}|@example.com' | sort -u`)).toBe(
-    '@example.com\n',
-  );
+  const repository = join(primary.root, 'srv/backups');
+  expect(wordsInRepository(repository, [personal, '@example.com'])).toEqual(['@example.com']);
   expect(await s3.objects('backups/production')).toEqual(seen.bucket);
 }, 1_500_000);
 
