@@ -29,6 +29,7 @@ import { expectHistory } from '../../support/journey/events.ts';
 import { exportsMariadb } from '../../support/journey/exporter.ts';
 import { pauseFromAfar } from '../../support/journey/from-afar.ts';
 import { showsTheLoad } from '../../support/journey/queries.ts';
+import { verifiesOnTheDataVolume } from '../../support/journey/scratch.ts';
 import { findsTheBlocker } from '../../support/journey/sessions.ts';
 import { operate } from '../../support/journey/steps.ts';
 import { opensTheClient } from '../../support/journey/tunnel.ts';
@@ -179,6 +180,10 @@ step('a replica makes a backup, which restores', async () => {
   expect(await operate(other, 'backup verify')).toContain(id);
   expect(await operate(other, 'backup list')).toContain(id);
 });
+
+step('a replica verifies on its data volume, or says that it lacks the room', async () =>
+  verifiesOnTheDataVolume((await roles())[1]),
+);
 
 step('a table comes back from before a mistake', async () => {
   const [primary] = await roles();

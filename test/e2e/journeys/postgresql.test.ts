@@ -27,6 +27,8 @@ import {
 } from '../../support/journey/database.ts';
 import { exportsPostgresql } from '../../support/journey/exporter.ts';
 import { systemctlSparesThePrimary, verifiesEveryRouter } from '../../support/journey/habits.ts';
+import { cloneToSingleServer } from '../../support/journey/clone.ts';
+import { rebuildsOverOldData } from '../../support/journey/postgresql-delta.ts';
 import { poolsTheDeclaredUser } from '../../support/journey/pooler.ts';
 import { bringsTableBack } from '../../support/journey/postgresql-table.ts';
 import { showsTheLoad } from '../../support/journey/queries.ts';
@@ -157,6 +159,12 @@ step('the timers make a backup, which restores', async () => {
   expect(await operate(primary, 'backup list')).toMatch(new RegExp(`^${id} +full .* verified`, 'm'));
   expect((await agent(primary, 'doctor')).stdout).toMatch(/backups of db .*: \d+ backups?, the newest of/);
 });
+
+step('a single server is cloned from the backups', async () =>
+  cloneToSingleServer(life.cluster.bed, (await roles())[0]),
+);
+
+step('a replica is rebuilt over its old data', () => rebuildsOverOldData(life.hosts));
 
 step('a table is read from before a mistake', async () => {
   const [primary, one] = await roles();
