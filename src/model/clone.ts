@@ -1,5 +1,4 @@
 /** A clone: a new cluster or server that begins with the backups of another, its origin, which it only reads. */
-import * as z from 'zod';
 import type { BackupSettings, BackupTarget, Begin } from './backup.ts';
 import { backupKey, cloneKeys } from './key-names.ts';
 import type { Repository } from './repository.ts';
@@ -59,32 +58,3 @@ export const originKeyName = (
 
 /** A replicated bucket gets its objects out of order. A gap no older than this is where the copy ends, ms. */
 export const inFlightMs = 3_600_000;
-
-const disabledSchema = z.object({
-  /** In the plural, such as `events`. */
-  what: z.string(),
-  count: z.number(),
-  /** The first few. */
-  names: z.array(z.string()).readonly(),
-  /** How to turn one on. */
-  remedy: z.string(),
-});
-
-export type Disabled = z.output<typeof disabledSchema>;
-
-/** It is stored in the data, so it reaches replicas and backups, and outlasts the option. */
-export const cloneRecordSchema = z.object({
-  of: z.string(),
-  from: z.string(),
-  backup: z.string(),
-  /** The data is the origin's at this moment, in ISO 8601. */
-  at: z.string(),
-  /** The origin's archive has later logs, behind a gap. */
-  cut: z.boolean().optional(),
-  recovery: z.boolean().optional(),
-  /** The file that has run. */
-  task: z.string().optional(),
-  disabled: z.array(disabledSchema).readonly(),
-});
-
-export type CloneRecord = z.output<typeof cloneRecordSchema>;

@@ -1,6 +1,6 @@
 /** The overview of a cluster, which `agent status` prints first and the web page draws. */
 
-import type { CloneRecord } from './clone.ts';
+import type { CloneRecord } from './clone-record.ts';
 import type { ImageAge } from './image.ts';
 import type { ScheduledRestart } from './maintenance.ts';
 import type { Notice } from './notice.ts';

@@ -9,7 +9,7 @@ import { agent, until } from '../../lab/cluster/look.ts';
 import { startMinioBeside, tlsS3 } from '../../lab/s3/beside-hosts.ts';
 import { login, mcProgram, minioProgram } from '../../lab/s3/minio.ts';
 import { policyOf } from '../../src/cli/wiring/iam-policy.ts';
-import type { CloneRecord } from '../../src/model/clone.ts';
+import type { CloneRecord } from '../../src/model/clone-record.ts';
 
 /** As keys of a secret. */
 export const writer = { username: login.AWS_ACCESS_KEY_ID, password: login.AWS_SECRET_ACCESS_KEY };

@@ -3,7 +3,8 @@
 import { showMoment } from '../../lib/moment.ts';
 import { didYouMean } from '../../lib/suggest.ts';
 import { describeTarget } from '../../model/backup.ts';
-import type { CloneRecord, CloneSettings, Disabled } from '../../model/clone.ts';
+import type { CloneSettings } from '../../model/clone.ts';
+import type { CloneRecord, Disabled } from '../../model/clone-record.ts';
 import { OperatorError } from '../../model/errors.ts';
 import { cloneKeys } from '../../model/key-names.ts';
 import type { Doing } from '../backups.ts';

@@ -1,7 +1,7 @@
 /** The fields that any service may publish. Pure. */
 
 import * as z from 'zod';
-import { cloneRecordSchema } from '../../model/clone.ts';
+import { cloneRecordSchema } from '../../model/clone-record.ts';
 import { field } from '../../model/fields.ts';
 import { declareReport } from '../../model/report.ts';
 export const serviceReport = declareReport('Any service', {

@@ -78,7 +78,11 @@ const dataObstacles = async (host: RootHost, { discards }: RootRequest): Promise
     }));
 };
 
-const transactionObstacles = async ({ files, facts, services }: RootHost): Promise<readonly RootObstacle[]> => {
+const transactionObstacles = async ({
+  files,
+  facts,
+  services,
+}: RootHost): Promise<readonly RootObstacle[]> => {
   const self = lastKnown(facts.identity)?.value.instance;
   const found = await Promise.all(
     services.map(async ({ places }) => {

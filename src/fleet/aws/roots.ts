@@ -27,20 +27,16 @@ export const openRoots = async ({ settings, call, region }: Session): Promise<Ro
     return found.LaunchTemplateVersions?.[0]?.LaunchTemplateData?.ImageId;
   };
 
-  // An empty list would mean all processes.
-  const switching =
-    (verb: 'Suspend' | 'Resume'): Roots['suspend'] =>
-    async (AutoScalingGroupName, processes) => {
-      const input = { AutoScalingGroupName, ScalingProcesses: [...processes] };
-      if (processes.length > 0)
-        await call(`autoscaling:${verb}Processes`, () =>
-          scaling.send(new sdk[`${verb}ProcessesCommand`](input)),
-        );
-    };
-
   return {
-    suspend: switching('Suspend'),
-    resume: switching('Resume'),
+    // An empty list would mean all processes.
+    async suspend(AutoScalingGroupName, [...ScalingProcesses]) {
+      const asked = new sdk.SuspendProcessesCommand({ AutoScalingGroupName, ScalingProcesses });
+      if (ScalingProcesses.length > 0) await call('autoscaling:SuspendProcesses', () => scaling.send(asked));
+    },
+    async resume(AutoScalingGroupName, [...ScalingProcesses]) {
+      const asked = new sdk.ResumeProcessesCommand({ AutoScalingGroupName, ScalingProcesses });
+      if (ScalingProcesses.length > 0) await call('autoscaling:ResumeProcesses', () => scaling.send(asked));
+    },
     async group(name) {
       const { AutoScalingGroups: [group] = [] } = await call('autoscaling:DescribeAutoScalingGroups', () =>
         scaling.send(new sdk.DescribeAutoScalingGroupsCommand({ AutoScalingGroupNames: [name] })),

@@ -2,7 +2,7 @@
 
 import type { LogTail } from '../../binlog/tail.ts';
 import type { Standstill } from '../../failover/backlog/standstill.ts';
-import type { CloneRecord } from '../../model/clone.ts';
+import type { CloneRecord } from '../../model/clone-record.ts';
 import type { SecurityModule } from '../../model/confinement.ts';
 import type { CopyProgress } from '../../model/copy.ts';
 import type { Connections } from '../../model/mysql-connections.ts';

@@ -4,7 +4,7 @@ import type { ServicePorts } from '../../engine/profile/profile.ts';
 import type { Row } from '../../host/sql/port.ts';
 import { parseJson } from '../../lib/json.ts';
 import type { CallContext } from '../../model/call.ts';
-import { cloneRecordSchema } from '../../model/clone.ts';
+import { cloneRecordSchema } from '../../model/clone-record.ts';
 import { ledgerSql } from '../../model/drill-ledger.ts';
 import { connectionsQuestions, readConnections } from '../../model/mysql-connections.ts';
 import type { Text } from '../../model/secret.ts';

@@ -1,7 +1,7 @@
 /** What the overview says of a clone. Pure. */
 import { serviceReport } from '../../cluster/reports/service.ts';
 import { showMoment } from '../../lib/moment.ts';
-import type { CloneRecord, Disabled } from '../../model/clone.ts';
+import type { CloneRecord, Disabled } from '../../model/clone-record.ts';
 import type { Overview } from '../../model/overview.ts';
 import { docPage } from '../../model/remedies.ts';
 import type { Host } from './input.ts';

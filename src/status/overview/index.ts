@@ -37,11 +37,16 @@ import { zonesOf, zoneWarnings } from './zones.ts';
 
 /** Warns of a host whose loss is announced, or that the group retains after removing it. */
 const hostWarnings = ({ member, name, status }: Host): readonly Warning[] => {
-  const warning = (kind: Warning['kind'], what: string, section: string, page = 'failover'): Warning => ({
+  const warning = (
+    kind: Warning['kind'],
+    what: string,
+    section: string,
+    page = docPage('failover'),
+  ): Warning => ({
     kind,
     instance: member.id,
     because: `${name} ${what}`,
-    remedy: `see ${section} in ${docPage(page)}`,
+    remedy: `see ${section} in ${page}`,
   });
   const { notice } = status ?? {};
   const kept = 'has left the group, which keeps it until a person terminates it';
@@ -50,7 +55,7 @@ const hostWarnings = ({ member, name, status }: Host): readonly Warning[] => {
       ? []
       : [
           notice.kind === 'root'
-            ? warning('notice', noticeText(notice), 'If the roll stops', 'patching')
+            ? warning('notice', noticeText(notice), 'If the roll stops', docPage('patching'))
             : warning('notice', noticeText(notice), 'Announced losses'),
         ]),
     ...(member.retained && member.lifecycle === 'leaving'

@@ -11,6 +11,7 @@ import { primaryHostOf } from '../../../lab/cluster/standing.ts';
 import type { BackupReport } from '../../../src/backup/report/backup.ts';
 import { fileNames } from '../../../src/services/postgresql/edits.ts';
 import { config, fileWith, storeFirst } from '../../support/configuration/stored.ts';
+import { cloneToSingleServer } from '../../support/journey/clone.ts';
 import {
   application,
   appUrlOn,
@@ -27,9 +28,8 @@ import {
 } from '../../support/journey/database.ts';
 import { exportsPostgresql } from '../../support/journey/exporter.ts';
 import { systemctlSparesThePrimary, verifiesEveryRouter } from '../../support/journey/habits.ts';
-import { cloneToSingleServer } from '../../support/journey/clone.ts';
-import { rebuildsOverOldData } from '../../support/journey/postgresql-delta.ts';
 import { poolsTheDeclaredUser } from '../../support/journey/pooler.ts';
+import { rebuildsOverOldData } from '../../support/journey/postgresql-delta.ts';
 import { bringsTableBack } from '../../support/journey/postgresql-table.ts';
 import { showsTheLoad } from '../../support/journey/queries.ts';
 import { findsTheBlocker } from '../../support/journey/sessions.ts';

@@ -37,7 +37,8 @@ it(
     for (const host of cluster.hosts) {
       const journal = await host.journal();
       expect(journal).toContain('took up the state that was saved');
-      expect(journal).not.toContain('Ledger replicated successfully');
+      expect(journal).toContain('Resuming automatic ledger re-replication');
+      expect(journal).not.toMatch(/identified as underreplicated|Ledger replicated successfully/);
     }
     await untilFlowing(traffic, {}, 20);
     const counts = await traffic.finish();

@@ -4,7 +4,7 @@ import { backupsReport } from '../../../cluster/reports/backups.ts';
 import { serviceReport } from '../../../cluster/reports/service.ts';
 import type { Profile } from '../../../engine/profile/profile.ts';
 import { backupPeersOf, publishTurn } from '../../../failover/members/backup-turn.ts';
-import { cloneRecordSchema } from '../../../model/clone.ts';
+import { cloneRecordSchema } from '../../../model/clone-record.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { locationOf } from '../../../model/repository.ts';
 import { tlsMaterial } from '../../../tls/sources.ts';

@@ -46,6 +46,7 @@ describe('the AWS clients', () => {
         'fleet',
         'presigner',
         'review',
+        'roots',
         'route-53',
         's3',
         'secrets-manager',
