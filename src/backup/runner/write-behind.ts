@@ -12,19 +12,18 @@ const syncUntil = async (over: AbortSignal, directory: string, signal: AbortSign
 };
 
 /** A sync that fails aborts `work`, because the kernel reports a lost write only once. The caller still has to sync at the end. */
-export const writingBehind = async (
+export const writingBehind = async <T>(
   directory: string,
   signal: AbortSignal,
-  work: (signal: AbortSignal) => Promise<unknown>,
-): Promise<void> => {
+  work: (signal: AbortSignal) => Promise<T>,
+): Promise<T> => {
   const over = new AbortController();
   const broken = new AbortController();
   const syncing = syncUntil(over.signal, directory, signal).catch((error: unknown) => broken.abort(error));
-  try {
-    await work(AbortSignal.any([signal, broken.signal]));
-  } finally {
+  const result = await work(AbortSignal.any([signal, broken.signal])).finally(() => {
     over.abort();
-    await syncing;
-  }
+    return syncing;
+  });
   broken.signal.throwIfAborted();
+  return result;
 };

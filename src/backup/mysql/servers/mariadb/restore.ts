@@ -4,12 +4,12 @@
  */
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { PassThrough, pipeline, type Readable } from 'node:stream';
+import type { Readable } from 'node:stream';
 import { ignoreMissing } from '../../../../host/files/errors.ts';
 import { readFile, rm, stat } from '../../../../host/files/guarded.ts';
 import { OperatorError } from '../../../../model/errors.ts';
 import type { TransferShare } from '../../../../model/transfer.ts';
-import { aheadBytes } from '../../codec/packed.ts';
+import { writingBehind } from '../../../runner/write-behind.ts';
 import { runConfined, unpackConfined } from '../confined.ts';
 import { adoptSettings, type ServerSettings, settingsFile } from '../server-settings.ts';
 import { type MariadbPrograms, mariadbPrograms, pluginDirectory } from './programs.ts';
@@ -48,9 +48,9 @@ export const unpackMariadb = async (
   if ((await readdir(directory)).length > 0)
     throw new OperatorError('refused', `${directory} is not empty`, 'name an empty directory');
   const argv = [programs.stream, '-x', '-C', directory, `--parallel=${share.streams}`];
-  // mbstream too takes a whole piece before it writes that. An error of the input ends this stream with it.
-  const ahead = pipeline(input, new PassThrough({ highWaterMark: aheadBytes }), () => undefined);
-  const said = await unpackConfined(directory, argv, ahead, signal);
+  const said = await writingBehind(directory, signal, (either) =>
+    unpackConfined(directory, argv, input, either),
+  );
   // A thread that cannot create a file ends without an error, and the others unpack the rest.
   const [complaint] = /^.*(Can't create|failed).*$/m.exec(said) ?? [];
   if (complaint !== undefined)
