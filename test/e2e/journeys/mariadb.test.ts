@@ -182,7 +182,7 @@ step('a replica makes a backup, which restores', async () => {
 });
 
 step('a replica verifies on its data volume, or says that it lacks the room', async () =>
-  verifiesOnTheDataVolume((await roles())[1]),
+  verifiesOnTheDataVolume((await roles())[1], 21),
 );
 
 step('a table comes back from before a mistake', async () => {

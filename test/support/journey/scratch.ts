@@ -19,15 +19,15 @@ export const scratchLeftOn = (host: Host): Promise<string> =>
 /** A shell command that fills the data volume until that share of it is free. */
 export const leaveFree = (host: Host, percent: number): string => {
   const path = dataPathOf(host);
-  return `fallocate -l $(($(stat -f -c '(%a - %b * ${percent} / 100) * %S' ${path}))) ${path}/lost+found/filler`;
+  return `mkdir -p ${path}/lost+found; fallocate -l $(($(stat -f -c '(%a - %b * ${percent} / 100) * %S' ${path}))) ${path}/lost+found/filler`;
 };
 
 export const giveRoomBack = (host: Host): Promise<string> =>
   host.run(['sh', '-ec', 'rm "$0/lost+found/filler"; sync -f "$0"', dataPathOf(host)]);
 
-/** For a host whose cluster has a backup. */
-export const verifiesOnTheDataVolume = async (host: Host): Promise<void> => {
-  await host.run(['sh', '-ec', leaveFree(host, 40)]);
+/** For a host whose cluster has a backup. With `percentFree`, a copy of its data would leave less than a fifth. */
+export const verifiesOnTheDataVolume = async (host: Host, percentFree = 40): Promise<void> => {
+  await host.run(['sh', '-ec', leaveFree(host, percentFree)]);
   expect(await operate(host, 'backup verify --scratch data-volume', 69)).toMatch(
     /the data volume \S+ has .* free, of which .* must stay free.*enlarge the volume to \d+ GiB/s,
   );
