@@ -53,6 +53,18 @@ step('a replica makes a backup, which restores', async () => {
   expect(await operate(one, 'backup verify')).toContain(id);
 });
 
+// Before the failover, whose saved transactions would stop the roll.
+step('an operator gives every host a new image, with one switchover and no copy', async () => {
+  const made = () => Promise.all(life.hosts.map(async (host) => (await dataOf(host)).created));
+  const before = await made();
+  const image = await registerImage(life.cluster);
+  expect(await rollOut(life.cluster, image)).toContain('1 switchover');
+  await expectRolledOut(life.cluster, image);
+  const [, one] = await roles();
+  expect(await operate(one, 'root check')).toContain('the cluster can spare this host');
+  expect(await made()).toEqual(before);
+});
+
 step('a primary that is cut off is fenced, replaced and locked out, and rejoins without a copy', async () => {
   const [old, ...replicas] = await roles();
   const { bed } = life.cluster;
@@ -70,17 +82,6 @@ step('a primary that is cut off is fenced, replaced and locked out, and rejoins 
   expect((await roles())[0]).toBe(successor);
   expect(await Promise.all(life.hosts.map((host) => sql(host, locks)))).toEqual(['0', '0', '0']);
   expect(await dataOf(old)).toMatchObject({ created });
-});
-
-step('an operator gives every host a new image, with one switchover and no copy', async () => {
-  const made = () => Promise.all(life.hosts.map(async (host) => (await dataOf(host)).created));
-  const before = await made();
-  const image = await registerImage(life.cluster);
-  expect(await rollOut(life.cluster, image)).toContain('1 switchover');
-  await expectRolledOut(life.cluster, image);
-  const [, one] = await roles();
-  expect(await operate(one, 'root check')).toContain('the cluster can spare this host');
-  expect(await made()).toEqual(before);
 });
 
 endJourney();
