@@ -43,17 +43,7 @@ step('agent sessions finds a forgotten transaction, and ends it', findsTheBlocke
 
 step('agent queries and agent top show what the clients run', showsTheLoad);
 
-step('the hosts send their metrics to CloudWatch', () =>
-  sendsToCloudWatch(life.cluster, life.hosts, ['Writable', 'ReplicaLag', 'ConnectionsUsed']),
-);
-
-step('a replica makes a backup, which restores', async () => {
-  const [, one] = await roles();
-  const [, id = 'none'] = /backup (\S+) is in/.exec(await operate(one, 'backup now')) ?? [];
-  expect(await operate(one, 'backup verify')).toContain(id);
-});
-
-// Before the failover, whose saved transactions would stop the roll.
+// The later steps edit the hosts' files and leave saved transactions, and either would stop the roll.
 step('an operator gives every host a new image, with one switchover and no copy', async () => {
   const made = () => Promise.all(life.hosts.map(async (host) => (await dataOf(host)).created));
   const before = await made();
@@ -63,6 +53,16 @@ step('an operator gives every host a new image, with one switchover and no copy'
   const [, one] = await roles();
   expect(await operate(one, 'root check')).toContain('the cluster can spare this host');
   expect(await made()).toEqual(before);
+});
+
+step('the hosts send their metrics to CloudWatch', () =>
+  sendsToCloudWatch(life.cluster, life.hosts, ['Writable', 'ReplicaLag', 'ConnectionsUsed']),
+);
+
+step('a replica makes a backup, which restores', async () => {
+  const [, one] = await roles();
+  const [, id = 'none'] = /backup (\S+) is in/.exec(await operate(one, 'backup now')) ?? [];
+  expect(await operate(one, 'backup verify')).toContain(id);
 });
 
 step('a primary that is cut off is fenced, replaced and locked out, and rejoins without a copy', async () => {
