@@ -13,6 +13,7 @@ import type { JournaledEvent } from '../failover/hooks/inbox/journal.ts';
 import { InboxWatch } from '../failover/hooks/inbox/watch.ts';
 import type { Clock } from '../host/clock/port.ts';
 import { Wakeups } from '../host/clock/wakeups.ts';
+import { isLocked } from '../host/lock/agent.ts';
 import type { Poolers } from '../host/sessions/poolers.ts';
 import type { StateHolder } from '../host/state/holder.ts';
 import type { DiskActivity } from '../host/volumes/port.ts';
@@ -284,6 +285,7 @@ export const runDaemon = async (deps: DaemonDeps, signal: AbortSignal): Promise<
     wakeups,
     files: deps.service.files,
     overview: () => overviews.read(),
+    isLocked: (name) => isLocked(join(paths.runtime, `${name}.lock`)),
     cycle: controls.cycle,
   });
   const listeners = await openListeners(

@@ -114,6 +114,8 @@ export interface Roots {
   rootOf(instance: string): Promise<Root>;
   /** Reboots the instance onto a new root volume, and deletes the old one. Returns the task's id. */
   replace(instance: string, image: string): Promise<string>;
+  /** Throws as `replace` would for a lack of rights, and changes nothing. */
+  rehearse(instance: string, image: string): Promise<void>;
   newestTask(instance: string): Promise<RootTask | undefined>;
 }
 

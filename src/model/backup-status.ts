@@ -47,6 +47,10 @@ export interface BackupJobStatus {
 /** Below the agent's state directory. */
 export const backupStatusFile = 'backups.json';
 
+/** The locks that allow one backup at a time on a host: MySQL's, and that of a service with a repository. */
+export const backupLock = 'backup';
+export const backupLockOf = (service: string): string => `backup-${service}`;
+
 export const decodeBackupStatus = decodeJobStatus<BackupJobStatus>;
 
 /** The unit that makes MySQL's scheduled backups. */

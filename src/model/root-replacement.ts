@@ -26,11 +26,14 @@ export interface DataPlaces {
 
 /** Why a host's root volume must not be replaced. */
 export interface RootObstacle {
-  /** Only `primary` and `needed` may end by themselves. */
-  readonly kind: 'data' | 'transactions' | 'upgrade' | 'downtime' | 'primary' | 'needed';
+  readonly kind: 'data' | 'transactions' | 'upgrade' | 'downtime' | 'primary' | 'needed' | 'backup';
   readonly because: string;
   readonly remedy: string;
 }
+
+/** Whether waiting is enough. An operator has to remove the other obstacles. */
+export const endsByItself = ({ kind }: { readonly kind: string }): boolean =>
+  kind === 'needed' || kind === 'backup';
 
 export interface RootRequest {
   /** The described services whose data on the root volume may be lost. */

@@ -2,7 +2,7 @@
 
 import { type Exit, OperatorError } from '../../model/errors.ts';
 import { namedImageTags } from '../../model/image-tags.ts';
-import type { RootReport } from '../../model/root-replacement.ts';
+import { endsByItself, type RootReport } from '../../model/root-replacement.ts';
 import {
   type Command,
   type CommandContext,
@@ -31,7 +31,7 @@ const textOf = (action: string, { obstacles, prepared, savedIn }: RootReport): s
 
 const exitOf = ({ obstacles }: RootReport): Exit => {
   if (obstacles.length === 0) return 'ok';
-  return obstacles.every(({ kind }) => kind === 'needed') ? 'tempfail' : 'refused';
+  return obstacles.every(endsByItself) ? 'tempfail' : 'refused';
 };
 
 /** An image must have the same, except for the release. */
@@ -47,7 +47,7 @@ export const command: Command = {
   about:
     'agent fleet image runs these on each host. You need them only to replace a root volume with another tool.\n' +
     'A host that still has its root volume 30 minutes after "prepare" cancels by itself.\n\n' +
-    'Exits 4 if an operator has to act first, and 75 if the cluster cannot spare the host now.',
+    'Exits 4 if an operator has to act first, and 75 if the cluster cannot spare the host now or the host is making a backup.',
   actions: {
     check: 'list what keeps the root volume from being replaced',
     prepare: "leave the in-sync set, and save the agent's state on the data volume",
@@ -56,7 +56,7 @@ export const command: Command = {
   options: [
     repeated('discard', 'SERVICE', 'give up the data that this described service has on the root volume'),
     flag('downtime', 'accept that clients cannot do without this host'),
-    flag('force', 'do not ask whether the cluster can spare this host'),
+    flag('force', 'do not ask whether the cluster can spare this host, and do not wait for its backup'),
   ],
   reach: ({ args }) => ({ effect: args[0] === 'check' ? 'looks' : 'changes', on: 'host' }),
   run: async (ctx) => {

@@ -4,6 +4,7 @@ import type { BoundService } from '../../engine/profile/bind.ts';
 import { orderInForce } from '../../failover/upgrade/order.ts';
 import type { Files } from '../../host/files/port.ts';
 import { shellWord } from '../../lib/shell.ts';
+import { backupLock, backupLockOf } from '../../model/backup-status.ts';
 import type { AgentConfig } from '../../model/config.ts';
 import type { Facts } from '../../model/facts.ts';
 import { isDue, noticeText } from '../../model/notice.ts';
@@ -115,6 +116,25 @@ export const lossObstacles = async (
   ...(await transactionObstacles(host)),
   ...upgradeObstacles(host),
 ];
+
+/** A reboot would end the backup, which may have run for hours. */
+export const backupObstacle = (
+  services: RootHost['services'],
+  isLocked: (name: string) => boolean,
+): RootObstacle | undefined => {
+  const busy = services.find(
+    ({ name, backup, repository }) =>
+      (backup !== undefined && isLocked(backupLock)) ||
+      (repository !== undefined && isLocked(backupLockOf(name))),
+  );
+  return (
+    busy && {
+      kind: 'backup',
+      because: `this host is making a backup of ${busy.name}`,
+      remedy: 'try again when the backup has ended',
+    }
+  );
+};
 
 /** Why the cluster cannot spare this host now. */
 export const clusterObstacle = (overview: Overview): RootObstacle | undefined => {

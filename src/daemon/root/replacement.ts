@@ -22,7 +22,7 @@ import {
   rootNote,
 } from '../../model/root-replacement.ts';
 import type { RunningAgent } from '../agent.ts';
-import { clusterObstacle, lossObstacles } from './obstacles.ts';
+import { backupObstacle, clusterObstacle, lossObstacles } from './obstacles.ts';
 import { type SavedState, savedStatePath } from './saved-state.ts';
 
 export interface RootReplacementDeps {
@@ -34,6 +34,8 @@ export interface RootReplacementDeps {
   readonly savedState: Pick<SavedState, 'sweep'>;
   readonly files: Files;
   readonly overview: () => Promise<Overview>;
+  /** Whether a job on this host holds the lock of that name. */
+  readonly isLocked: (name: string) => boolean;
   /** Runs a whole cycle. */
   readonly cycle: () => Promise<unknown>;
 }
@@ -51,12 +53,14 @@ export class RootReplacement {
   }
 
   async check(request: RootRequest): Promise<RootReport> {
-    const { agent, files, overview } = this.#deps;
+    const { agent, files, overview, isLocked } = this.#deps;
     const { facts, services } = this.#running();
     const losses = await lossObstacles({ files, config: agent.config, facts, services }, request);
-    const cluster = this.#isPrepared() ? undefined : clusterObstacle(await overview());
-    const isAccepted = request.forced || (cluster?.kind === 'downtime' && request.downtime);
-    return this.#report([...losses, ...(cluster === undefined || isAccepted ? [] : [cluster])]);
+    if (request.forced || this.#isPrepared()) return this.#report(losses);
+    const others = [clusterObstacle(await overview()), backupObstacle(services, isLocked)]
+      .filter((one) => one !== undefined)
+      .filter(({ kind }) => kind !== 'downtime' || !request.downtime);
+    return this.#report([...losses, ...others]);
   }
 
   prepare(request: RootRequest): Promise<RootReport> {

@@ -1,6 +1,7 @@
 /** Implements `Roots` on EC2 and Auto Scaling. */
 import { randomUUID } from 'node:crypto';
 import type { AutoScalingGroup } from '@aws-sdk/client-auto-scaling';
+import { nameOf } from '../../providers/aws/errors.ts';
 import { allPages } from '../../providers/aws/pages.ts';
 import type { Roots } from '../port.ts';
 import { imageOf, pairsOf } from './described.ts';
@@ -104,6 +105,14 @@ export const openRoots = async ({ settings, call, region }: Session): Promise<Ro
         ec2.send(new sdk.CreateReplaceRootVolumeTaskCommand(asked)),
       );
       return ReplaceRootVolumeTask?.ReplaceRootVolumeTaskId ?? '';
+    },
+    async rehearse(InstanceId, ImageId) {
+      const asked = { InstanceId, ImageId, DeleteReplacedRootVolume: true, DryRun: true };
+      await call('ec2:CreateReplaceRootVolumeTask', () =>
+        ec2.send(new sdk.CreateReplaceRootVolumeTaskCommand(asked)).catch((error: unknown) => {
+          if (nameOf(error) !== 'DryRunOperation') throw error;
+        }),
+      );
     },
     async newestTask(id) {
       const all = await allPages('tasks', async (NextToken) => {

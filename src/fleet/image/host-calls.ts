@@ -3,6 +3,7 @@ import * as z from 'zod';
 import { parseJson } from '../../lib/json.ts';
 import { exitCodes } from '../../model/errors.ts';
 import { docPage } from '../../model/remedies.ts';
+import { endsByItself } from '../../model/root-replacement.ts';
 import type { Fleet } from '../port.ts';
 import { runJob, textOf } from '../remote/job.ts';
 import { brief } from '../text.ts';
@@ -55,8 +56,9 @@ export const askRoot = async (fleet: Fleet, id: string, words: readonly string[]
   ]);
   const report = rootReport.safeParse(parseJson(stdout)).data;
   if (report !== undefined) {
-    const isPassing = ({ kind }: { readonly kind: string }): boolean =>
-      kind === 'needed' || kind === 'primary';
+    // The roll itself moves the writes.
+    const isPassing = (one: { readonly kind: string }): boolean =>
+      endsByItself(one) || one.kind === 'primary';
     const { obstacles } = report;
     return {
       report,

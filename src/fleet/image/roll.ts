@@ -74,6 +74,7 @@ const checkHosts = async (
       const [root, { report, lasting, passing }] = await Promise.all([
         context.roots.rootOf(id),
         askRoot(context.fleet, id, ['check', ...context.hostOptions]),
+        context.roots.rehearse(id, image.id),
       ]);
       const named = (objections: readonly Objection[]) => objections.map((one) => ({ ...one, host: label }));
       const tags = report === undefined ? [] : tagObjections(image, report.tags ?? {});
@@ -117,6 +118,9 @@ const switchOver = async (context: RollContext, { id, label }: Host): Promise<re
   return code === 0 ? [] : [{ host: label, because: `the switchover has failed: ${complaint}`, remedy }];
 };
 
+const waitsOf = async ({ fleet, hostOptions }: RollContext, { id, label }: Host) =>
+  (await askRoot(fleet, id, ['check', ...hostOptions])).passing.map((one) => ({ ...one, host: label }));
+
 const rollHosts = async (
   context: RollContext,
   image: Image & Root,
@@ -125,6 +129,7 @@ const rollHosts = async (
   const { fleet, say, timeoutMs, pauseMs } = context;
   const checked = new Set<string>();
   let deadline: number | undefined;
+  let told = '';
   for (;;) {
     const left = (await hostsOf(context)).filter((host) => host.image !== image.id);
     if (left.length === 0) return;
@@ -148,6 +153,8 @@ const rollHosts = async (
       onSwitchover();
       continue;
     }
+    // While a host has to be waited for, its group is not held and released again and again.
+    if (waits.length === 0 && deadline !== undefined) waits = await waitsOf(context, host);
     if (waits.length === 0) {
       say(`${host.label} (${role}): gets ${image.id}; ${left.length} to go`);
       waits = await takeTurn(context, host, image.id);
@@ -159,7 +166,9 @@ const rollHosts = async (
     }
     deadline ??= began + timeoutMs;
     if (performance.now() > deadline) throw new Stop('held', waits);
-    for (const one of waits) say(`${one.host}: ${one.because}`);
+    const lines = waits.map((one) => `${one.host}: ${one.because}`);
+    if (lines.join() !== told) for (const line of lines) say(line);
+    told = lines.join();
     if (!(await rest(pauseMs, fleet.signal))) throw interrupted(context);
   }
 };

@@ -87,6 +87,14 @@ export const acquireLock = (path: string): Lock => {
   };
 };
 
+/** Takes the lock for an instant to find out, so it is not for a lock whose taker gives up for long. */
+export const isLocked = (path: string): boolean => {
+  const fd = openLock(path);
+  const isFree = tryLock(fd);
+  closeSync(fd);
+  return !isFree;
+};
+
 export const agentLock = ({ runtime }: Pick<Paths, 'runtime'>): string => join(runtime, 'agent.lock');
 
 /** Takes the lock of the one agent that may act, and records the holder. `command`: such as `agent run`. */

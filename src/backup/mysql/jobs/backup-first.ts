@@ -1,12 +1,13 @@
 /** The first backup after a rewind. Binary logs are archived only after a backup of their incarnation. */
 import { again, poll } from '../../../lib/poll.ts';
+import { backupLock } from '../../../model/backup-status.ts';
 import type { BackupOptions, Doing } from '../../backups.ts';
 import { holding, takeLock, unlessTaken } from '../../runner/job.ts';
 import { readCatalog, restorableManifests } from '../full/catalog.ts';
 import { publishHostState } from '../full/election.ts';
 import { abortIfStalled } from '../full/stall.ts';
 import { isHeldUp } from '../servers/source.ts';
-import { backupLock, makeBackup } from './backup-now.ts';
+import { makeBackup } from './backup-now.ts';
 import { currentEligibility, openTarget, type Target } from './target.ts';
 
 const pollMs = 1_000;

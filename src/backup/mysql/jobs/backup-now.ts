@@ -1,10 +1,12 @@
 /** Makes and lists backups for `agent backup`. This runs in a process of its own, never in the daemon. */
+
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { listScratch } from '../../../host/volumes/scratch.ts';
 import { counted } from '../../../lib/style.ts';
 import type { Obstacle } from '../../../model/backup.ts';
 import { copyNoteFile } from '../../../model/backup-copy.ts';
+import { backupLock } from '../../../model/backup-status.ts';
 import { OperatorError, ProviderError } from '../../../model/errors.ts';
 import { dataVolume } from '../../../model/scratch.ts';
 import type { BackupOptions } from '../../backups.ts';
@@ -61,9 +63,6 @@ export interface NowOptions extends BackupOptions {
   readonly unencrypted: boolean;
   readonly onBytes: (bytes: number) => void;
 }
-
-/** Allows one backup at a time on a host. */
-export const backupLock = 'backup';
 
 /** MariaDB makes no copy. It only spills what a slow target holds up, and that stays off the data volume. */
 const copyPlaceOf = ({ scratch, server }: Target['settings'], dialect: DialectName): ScratchPlace => ({

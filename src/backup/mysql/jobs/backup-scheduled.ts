@@ -1,7 +1,12 @@
 /** `agent backup now --due`, run by a timer on every host. One host makes the backup that is due; each notes what it saw. */
 
 import type { Schedule } from '../../../model/backup.ts';
-import { type BackupJobStatus, backupStatusFile, firstNotes } from '../../../model/backup-status.ts';
+import {
+  type BackupJobStatus,
+  backupLock,
+  backupStatusFile,
+  firstNotes,
+} from '../../../model/backup-status.ts';
 import { OperatorError } from '../../../model/errors.ts';
 import { unseen } from '../../../model/job-status.ts';
 import type { BackupOptions } from '../../backups.ts';
@@ -22,7 +27,7 @@ import { pollBackupTarget } from '../full/poll.ts';
 import { abortIfStalled, type StallWatch } from '../full/stall.ts';
 import { isTooNew } from '../full/usable.ts';
 import { isHeldUp, type SourceEligibility } from '../servers/source.ts';
-import { backupLock, makeBackup, obstaclesHere } from './backup-now.ts';
+import { makeBackup, obstaclesHere } from './backup-now.ts';
 import { gapInArchive } from './binlogs-gap.ts';
 import { backupEligibility } from './eligibility.ts';
 import type { ScheduledJob } from './scheduled-job.ts';

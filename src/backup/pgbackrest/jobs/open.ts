@@ -4,7 +4,7 @@ import { withPeersProofs } from '../../../cluster/reports/backups.ts';
 import type { openAgent } from '../../../daemon/wiring/open.ts';
 import { backupPeersOf } from '../../../failover/members/backup-turn.ts';
 import type { BackupJobStatus } from '../../../model/backup-status.ts';
-import { firstNotes } from '../../../model/backup-status.ts';
+import { backupLockOf, firstNotes } from '../../../model/backup-status.ts';
 import type { Paths } from '../../../model/config.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Repository } from '../../../model/repository.ts';
@@ -64,7 +64,7 @@ export const withServiceLock = async <T>(
 ): Promise<T> => holding(takeLock(open, `${kind}-${open.service}`), run);
 
 export const backupJobOf = ({ service }: OpenRepository): Job<BackupJobStatus> => ({
-  lock: `backup-${service}`,
+  lock: backupLockOf(service),
   file: notesOf(service).backups,
   first: firstNotes,
 });

@@ -4,7 +4,7 @@ import { safe } from '../../../fleet/text.ts';
 import { showDuration } from '../../../lib/quantity.ts';
 import { shellWord } from '../../../lib/shell.ts';
 import { counted } from '../../../lib/style.ts';
-import type { Exit } from '../../../model/errors.ts';
+import { type Exit, ProviderError } from '../../../model/errors.ts';
 import { type CommandContext, optionFlag, optionList, optionText } from '../../command.ts';
 import { durationOf, fleetUsageError, openFleet, unitName } from './options.ts';
 import { Screen } from './screen.ts';
@@ -63,6 +63,16 @@ const givenWords = ({ options }: CommandContext, names: readonly string[]): read
       .flatMap((value) => (value === true ? [`--${name}`] : [`--${name}`, String(value)])),
   );
 
+/** The policy has the rights for a roll only if it is printed for the group. */
+const withPolicyOf = (group: string, error: unknown): unknown =>
+  error instanceof ProviderError
+    ? new ProviderError(
+        error.fault,
+        error.message,
+        error.remedy.replace('iam-policy --fleet', `$& --group ${shellWord(group)}`),
+      )
+    : error;
+
 export const run = async (ctx: CommandContext): Promise<Exit> => {
   const group = optionText(ctx.options, 'group') ?? ctx.env['HOSTKEEL_GROUP'];
   if (!group) throw fleetUsageError('name the Auto Scaling group: fleet image --group NAME');
@@ -95,7 +105,7 @@ export const run = async (ctx: CommandContext): Promise<Exit> => {
       waiting: (level) => (screen.isLive ? roundsOn(screen, level) : () => undefined),
     },
     { to, isDryRun: optionFlag(ctx.options, 'dry-run') },
-  );
+  ).catch((error: unknown) => Promise.reject(withPolicyOf(group, error)));
   screen.result('image', { group, ...rolled }, () =>
     linesOf(rolled, group, performance.now() - began).map(safe),
   );

@@ -1,10 +1,17 @@
 /** New images for a database cluster, under one ledger. HOSTKEEL_ROLL_GB sets the size of its data in the second roll. */
 import { once } from 'node:events';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { createBackupDisk, mountBackupDisk, withBackups } from '../../../../lab/bed/backup-disk.ts';
 import type { Host } from '../../../../lab/bed/index.ts';
 import { birthOf, createTable, growTable } from '../../../../lab/bench/size/table.ts';
 import { describeSeen, faultsOf, type Load, startLoad } from '../../../../lab/client/load.ts';
-import { type Cluster, type ClusterOptions, idOf, layCluster } from '../../../../lab/cluster/cluster.ts';
+import {
+  type Cluster,
+  type ClusterOptions,
+  idOf,
+  layCluster,
+  showAwsToAllUnits,
+} from '../../../../lab/cluster/cluster.ts';
 import { dataPathOf } from '../../../../lab/cluster/data-disks.ts';
 import { untilOutOfSync } from '../../../../lab/cluster/in-sync.ts';
 import { agent, untilAnswered, untilConverged } from '../../../../lab/cluster/look.ts';
@@ -12,6 +19,7 @@ import { attachDataVolumes, imageIdOf, registerImage } from '../../../../lab/clu
 import { asOperator } from '../../../../lab/cluster/operator.ts';
 import { topEpoch } from '../../../../lab/cluster/record.ts';
 import { driverOf } from '../../../../lab/database/index.ts';
+import { fleetPolicy } from '../../../../src/fleet/aws/policy.ts';
 import { expectRolledOut, rollOut, startRoll } from '../../../support/journey/new-image.ts';
 import { operate, stepsWith } from '../../../support/journey/steps.ts';
 import { rolesOf } from '../../../support/postgresql/cluster.ts';
@@ -24,7 +32,7 @@ const hasSavedState = async (host: Host) => (await host.exec(['test', '-e', save
 const receivedBytes = async (host: Host) =>
   Number(await host.run(['cat', '/sys/class/net/host0/statistics/rx_bytes']));
 
-export const describeRolls = (options: ClusterOptions): void => {
+export const describeRolls = (options: ClusterOptions & { readonly yaml: string }): void => {
   let cluster: Cluster;
   let load: Load;
   let births: readonly bigint[];
@@ -35,8 +43,13 @@ export const describeRolls = (options: ClusterOptions): void => {
   const hostOf = (instance: string) => cluster.hosts.find((host) => idOf(host) === instance) as Host;
 
   beforeAll(async () => {
-    cluster = await layCluster(options);
-    for (const host of cluster.hosts) await attachDataVolumes(host, 4_096 + 2_500 * gigabytes);
+    cluster = await layCluster({ ...options, yaml: withBackups(options.yaml) });
+    createBackupDisk(cluster.bed);
+    for (const host of cluster.hosts) {
+      await attachDataVolumes(host, 4_096 + 2_500 * gigabytes);
+      await mountBackupDisk(cluster.bed, host);
+      await showAwsToAllUnits(host, cluster.aws);
+    }
     await cluster.bed.bootAll();
     await untilConverged(cluster.hosts, 400_000);
     await roles();
@@ -81,6 +94,14 @@ export const describeRolls = (options: ClusterOptions): void => {
     expect(await roots().tasks()).toEqual([]);
   });
 
+  step('names a missing right in a dry run', async () => {
+    const policy = fleetPolicy({ region: undefined, tags: [], bucket: undefined, groups: ['billing'] });
+    const args = ['fleet', 'image', '--group', 'orders', '--to', await registerImage(cluster), '--dry-run'];
+    const { code, stderr } = await asOperator(cluster, args, { user: 'of-billing', policy });
+    expect(stderr).toContain('agent iam-policy --fleet --group orders');
+    expect(code).toBe(77);
+  });
+
   step('stops for saved transactions that nobody has collected', async () => {
     const [, , last] = await roles();
     const file =
@@ -105,6 +126,24 @@ export const describeRolls = (options: ClusterOptions): void => {
     await growTable(cluster.hosts, gigabytes * 1e9);
     first = await rollsWithOneSwitchover(`${gigabytes} GB`);
     for (const host of cluster.hosts) expect(await receivedBytes(host)).toBeLessThan(60e6);
+  });
+
+  step('waits for a backup that a host is making, which then ends well', async () => {
+    const [, ...replicas] = await roles();
+    const [next] = replicas.toSorted((a, b) => idOf(a).localeCompare(idOf(b))) as [Host];
+    const systemctl = (...words: readonly string[]) => next.run(['systemctl', ...words, 'by-hand']);
+    const before = await roots().tasks();
+    await next.run(['systemd-run', '--unit=by-hand', '--remain-after-exit', 'agent', 'backup', 'now']);
+    await untilAnswered(next, ['root', 'check'], 75, 'is making a backup');
+    // So that it lasts longer than the roll waits.
+    await systemctl('kill', '--kill-who=main', '--signal=STOP');
+    const printed = await rollOut(cluster, await registerImage(cluster), 75, '--timeout', '20s');
+    await systemctl('kill', '--kill-who=main', '--signal=CONT');
+    expect(printed).toContain(`${idOf(next)}: this host is making a backup`);
+    expect(await roots().tasks()).toEqual(before);
+    await expect
+      .poll(() => systemctl('show', '--value', '--property=SubState'), { timeout: 600_000 })
+      .toContain('exited');
   });
 
   step('stops a bad image at the first host, which goes back', async () => {
@@ -187,6 +226,11 @@ export const describeRolls = (options: ClusterOptions): void => {
     await cluster.bed.replaceRoot(primary.name, { imageId: imageIdOf(primary) });
     await load.untilAcknowledged(Date.now(), cluster.hosts, 120_000);
     await primary.boot();
+  });
+
+  step('has archived its logs without a gap through all of that', async () => {
+    const [, one] = await roles();
+    await operate(one, 'backup verify --logs');
   });
 
   it('never had two primaries, and every member has each acknowledged row', async () => {

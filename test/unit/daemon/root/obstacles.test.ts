@@ -1,6 +1,11 @@
 /** What keeps a root volume from being replaced: data on it, and a cluster that needs the host. */
 import { expect, it } from 'vitest';
-import { clusterObstacle, lossObstacles, type RootHost } from '../../../../src/daemon/root/obstacles.ts';
+import {
+  backupObstacle,
+  clusterObstacle,
+  lossObstacles,
+  type RootHost,
+} from '../../../../src/daemon/root/obstacles.ts';
 import type { Overview } from '../../../../src/model/overview.ts';
 import { emptyState } from '../../../../src/model/state.ts';
 import * as by from '../../../support/builders/mysql.ts';
@@ -46,6 +51,21 @@ it.each<[string, (files: FakeFiles) => unknown, string]>([
 ])('names %s once, and lets only a described service be given up', async (_, arrange, because) => {
   expect(await found(arrange)).toEqual([expect.stringContaining(because)]);
   expect(await found(arrange, ['db', 'web'])).toHaveLength(because.includes('web') ? 0 : 1);
+});
+
+it('waits for a backup of either database, and for no other job', () => {
+  const services = [
+    { name: 'orders', backup: {} },
+    { name: 'shop', repository: {} },
+    { name: 'web' },
+  ] as unknown as RootHost['services'];
+  const whileHeld = (lock: string) => backupObstacle(services, (name) => name === lock)?.because;
+  expect(['backup', 'backup-shop', 'backup-web', 'proof-shop'].map(whileHeld)).toEqual([
+    'this host is making a backup of orders',
+    'this host is making a backup of shop',
+    undefined,
+    undefined,
+  ]);
 });
 
 const member = (name: string, more = {}) =>
