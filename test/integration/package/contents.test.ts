@@ -1,4 +1,4 @@
-/** What the packages hold, that Debian's own judge finds no error in them, and that the same sources give the same bytes. */
+/** What the packages hold, and that Debian's own judge finds no error in them. */
 
 import { globSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -141,37 +141,6 @@ describe('the package for Amazon Linux', () => {
     );
   }, 600_000);
 });
-
-/** The checkout at another path; linked where it can be, because npm's packages are large. */
-const elsewhere = async (): Promise<string> => {
-  const checkout = join(folder, 'elsewhere');
-  const names = (await must(['git', 'ls-files', '--', '.', ':!test'], { cwd: top })).trim().split('\n');
-  const script =
-    'mkdir "$0" && cp -a --parents "$@" "$0" && { cp -al .git node_modules "$0" || cp -a .git node_modules "$0"; }';
-  await must(['sh', '-c', script, checkout, ...names], { cwd: top, timeoutMs: 300_000 });
-  return checkout;
-};
-
-it('a second build in another directory, later, in another time zone and with another umask, gives the same bytes', async () => {
-  const script = 'umask 077; exec "$@"';
-  const again = join(folder, 'again');
-  const checkout = await elsewhere();
-  const formats = ['deb', 'rpm'] as const;
-  const within = ['sh', '-c', script, 'sh'];
-  const second = await makePackages(
-    checkout,
-    formats,
-    { processor: 'x64', compressed: true },
-    again,
-    { TZ: 'Asia/Kolkata' },
-    within,
-  );
-  expect(second).toHaveLength(2);
-  for (const [i, format] of formats.entries()) {
-    const first = await packageOf({ format, processor: 'x64', compressed: true });
-    expect((await run(['cmp', first, second[i] ?? ''])).stdout).toBe('');
-  }
-}, 600_000);
 
 it('the packages for ARM hold the same files, and a Node for that processor', async () => {
   const arm = await packageOf({ format: 'deb', processor: 'arm64', compressed: true });

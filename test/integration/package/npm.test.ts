@@ -7,23 +7,14 @@ import { top } from '../../../lab/bed/paths.ts';
 import { must } from '../../../lab/bed/run.ts';
 import { formerPages } from '../../../packaging/former-pages.ts';
 import { version } from '../../../packaging/programs.ts';
+import { userEnvironment } from '../../support/user-shell.ts';
 
 const room = mkdtempSync(join(tmpdir(), 'hostkeel-npm-'));
 const checkout = join(room, 'checkout');
 const tarball = join(checkout, `hostkeel-${version}.tgz`);
 
-/** A user's shell: it knows the registry, and nothing of the npm script that runs this test or of the pinned Node. */
-const env = {
-  ...Object.fromEntries(
-    Object.entries(process.env).filter(([name]) => !/^npm_(?!config_(registry|cache)$)/.test(name)),
-  ),
-  PATH: (process.env['PATH'] ?? '')
-    .split(':')
-    .filter((folder) => !folder.includes('node_modules'))
-    .join(':'),
-};
 const inShell = (argv: readonly string[], cwd: string): Promise<string> =>
-  must(argv, { cwd, env, timeoutMs: 280_000 });
+  must(argv, { cwd, env: userEnvironment, timeoutMs: 280_000 });
 
 beforeAll(async () => {
   mkdirSync(checkout);
