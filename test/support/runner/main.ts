@@ -17,6 +17,7 @@ import { type Choice, choiceOf, usage } from './choice.ts';
 import { hides, prepare, runTools, runVitest } from './processes.ts';
 import { runQueue } from './queue.ts';
 import { type Count, inShort } from './report.ts';
+import { lastRelease, sinceRelease } from './since-release.ts';
 import { budgetMinutes, defaultScenarios, type Need, suites } from './suites.ts';
 
 interface Ended extends Count {
@@ -122,6 +123,7 @@ const list = (): void => {
       `${name} (${seconds === undefined ? '' : `${seconds} s, `}${stateOf(scenario)})\n    ${about}`,
     );
   }
+  console.log(`\n${sinceRelease(catalog.scenarios, lastRelease())}`);
 };
 
 const args = process.argv.slice(2);

@@ -15,6 +15,7 @@ import {
   withRun,
 } from '../../support/runner/catalog.ts';
 import { runQueue } from '../../support/runner/queue.ts';
+import { lastRelease, sinceRelease } from '../../support/runner/since-release.ts';
 import { budgetMinutes, defaultScenarios } from '../../support/runner/suites.ts';
 
 describe('test/catalog.json', () => {
@@ -34,6 +35,25 @@ describe('test/catalog.json', () => {
       budgetMinutes,
     );
   });
+});
+
+it('counts the long scenarios that have passed since the last release', () => {
+  const release = lastRelease();
+  const passedIn = (minutes: number) => ({
+    commit: 'a',
+    at: new Date(+release.at + minutes * 60_000).toISOString(),
+  });
+  const results = [
+    { passed: passedIn(1) },
+    { passed: passedIn(-1) },
+    { passed: passedIn(1), failed: 'b' },
+    {},
+    {},
+  ];
+  const scenarios = results.map((result) => ({ name: 'e2e/long', about: '', ...result }));
+  expect(sinceRelease([...scenarios, { name: 'e2e/journeys/mysql', about: '' }], release)).toBe(
+    `1 of 5 long scenarios have passed since release ${release.version}. Only before it: 1. Never: 2. Failed in their last run: 1.`,
+  );
 });
 
 /** The ways in which tests call the agent: with a host and a line or words, as an argv, or as an operator. */
