@@ -1,6 +1,6 @@
 /**
  * The start pages, followed against the emulated AWS, and what people do to such a cluster. Each test builds on the one before.
- * No host boots here: e2e/trouble/trial has the steps that need one.
+ * No host boots here: `trial`, `start-postgresql` and `pulsar/start-page` have the steps that need one.
  */
 
 import { readFileSync } from 'node:fs';

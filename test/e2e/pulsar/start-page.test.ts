@@ -1,58 +1,15 @@
-/** The start page's configuration, on one host: an application gets in through the proxy, and strangers do not. */
-import { randomBytes } from 'node:crypto';
-import { afterAll, beforeAll, expect, it } from 'vitest';
-import { parse, stringify } from 'yaml';
+/** Pulsar's start page, from an empty account to an empty one: an application gets in through a proxy, and strangers do not. */
+import { expect } from 'vitest';
 import type { Host } from '../../../lab/bed/index.ts';
-import { type Cluster, layCluster, secretName, secrets } from '../../../lab/cluster/cluster.ts';
-import { untilConverged } from '../../../lab/cluster/look.ts';
-import { textOf } from '../../support/architecture/graph.ts';
-import { operate } from '../../support/journey/steps.ts';
-import { foundBy, frugalJava, pulsarImage, untilWell, yaml } from '../../support/pulsar/hosts.ts';
+import { operate, stepsWith } from '../../support/journey/steps.ts';
+import { foundBy, frugalJava, pulsarImage } from '../../support/pulsar/hosts.ts';
+import { beginPage } from '../../support/start/on-hosts.ts';
 
 const balancer = 'events-brokers-0123abcd.elb.eu-west-1.amazonaws.com';
-const limitMs = 600_000;
-let cluster: Cluster;
+const page = beginPage('pulsar/start', () => pulsarImage([], 'debian-13'), 5_120);
+const step = stepsWith(async () => undefined, 1_800_000);
+/** It also stands for the application's machine, and for the balancer. */
 let host: Host;
-
-const forOneSmallHost = (): string => {
-  const small = parse(yaml.replace('expected: 3', 'expected: 1\n  settle: 2s'));
-  const { services } = parse(textOf('packer/examples/pulsar/secure.yaml'));
-  for (const name of Object.keys(small.services))
-    services[name].options = { ...small.services[name].options, ...services[name].options };
-  Object.assign(services.broker.options, { ensemble: 1, write_quorum: 1, ack_quorum: 1 });
-  return stringify({ ...small, services });
-};
-
-/** As Terraform makes it. */
-const tokenKey = (): string | undefined =>
-  /private_key = "(.*)"/
-    .exec(textOf('packer/examples/modules/cluster/secret.tf'))?.[1]
-    ?.replace('%s', randomBytes(32).toString('base64').slice(0, 42));
-
-beforeAll(async () => {
-  cluster = await layCluster({
-    name: 'start-pulsar',
-    size: 1,
-    memoryMb: 2560,
-    yaml: forOneSmallHost(),
-    image: await pulsarImage(),
-  });
-  await cluster.aws.world.putSecret(secretName, { peer: secrets.peer, 'pulsar-tokens': tokenKey() });
-  host = cluster.bed.host('orders-1');
-  await host.boot('started');
-  await untilConverged([host], limitMs);
-  await host.run([
-    'sh',
-    '-ec',
-    `echo ${host.address} ${balancer} >> /etc/hosts
-    agent authority > /root/ca.pem`,
-  ]);
-  await host.writeFile(
-    '/root/orders.token',
-    await host.run(['agent', 'token', 'orders', '--expires', '90d']),
-  );
-}, 1_800_000);
-afterAll(() => cluster?.down(), 120_000);
 
 const anonymous = `brokerServiceUrl=pulsar+ssl://${balancer}:6661
 tlsTrustCertsFilePath=/root/ca.pem
@@ -79,26 +36,32 @@ const client = async (settings: string, command: string): Promise<string> => {
   return stdout + stderr;
 };
 
-it(
-  "serves an application that verifies the balancer's name",
-  async () => {
-    await untilWell([host], ['bookkeeper/zones'], 90_000);
-    expect(await client(application, 'produce shop/orders/new -m first')).toContain(
-      '1 messages successfully',
-    );
-    expect(await client(application, 'consume shop/orders/new -s all -p Earliest')).toContain(
-      'content:first',
-    );
-    expect(await operate(host, 'ledgers')).toContain('0 short of a copy');
-  },
-  limitMs,
-);
+step('makes three hosts', async () => {
+  await page.followTo('3.');
+  [host] = page.hosts() as [Host];
+});
 
-it(
-  'refuses a client without a token, and gives the proxy no key that signs',
-  async () => {
-    expect(await client(anonymous, 'produce shop/orders/new -m second')).toContain('AuthenticationException');
-    expect(await foundBy(host, 'pulsar-proxy', 'privileges')).toBe('can open ZooKeeper');
-  },
-  limitMs,
-);
+step("serves an application that verifies the balancer's name", async () => {
+  expect(await page.followTo('4.')).toContain('events is healthy.');
+  for (const file of ['ca.pem', 'orders.token'])
+    await host.writeFile(`/root/${file}`, await page.type(`cat ${file}`));
+  await host.run(['sh', '-c', `echo ${host.address} ${balancer} >> /etc/hosts`]);
+  expect(await client(application, 'produce shop/orders/new -m first')).toContain('1 messages successfully');
+  expect(await operate(host, 'ledgers')).toContain('0 short of a copy');
+});
+
+step('refuses a client without a token, and gives the proxy no key that signs', async () => {
+  expect(await client(anonymous, 'produce shop/orders/new -m second')).toContain('AuthenticationException');
+  expect(await foundBy(host, 'pulsar-proxy', 'privileges')).toBe('can open ZooKeeper');
+});
+
+step('changes a setting on the same hosts, and keeps the message', async () => {
+  expect(await page.followTo('5.')).toContain('is in force on 3 of 3 hosts');
+  expect(page.hosts().map(({ name }) => name)).toEqual(['host1', 'host2', 'host3']);
+  expect(await client(application, 'consume shop/orders/new -s all -p Earliest')).toContain('content:first');
+});
+
+step('leaves nothing', async () => {
+  await page.followTo('6.', 'events\n');
+  await page.expectNothingLeft();
+});

@@ -9,12 +9,14 @@ import { driverOf } from '../../../lab/database/index.ts';
 import { programs } from '../postgresql/server.ts';
 import { life, roles } from './database.ts';
 
+export const psql = async (): Promise<string> => {
+  const build = async (directory: string): Promise<void> => void (await programs(directory));
+  return join(await cached({ name: 'psql', inputs: ['17'], build }), 'pg/bin/psql');
+};
+
 /** The client for the cluster's servers. */
 export const usualClient = async (): Promise<string> => {
-  if (life.hosts.some((host) => driverOf(host).name === 'postgresql')) {
-    const build = async (directory: string): Promise<void> => void (await programs(directory));
-    return join(await cached({ name: 'psql', inputs: ['17'], build }), 'pg/bin/psql');
-  }
+  if (life.hosts.some((host) => driverOf(host).name === 'postgresql')) return psql();
   await ensurePackages(['mariadb-client-core']);
   return '/usr/bin/mariadb';
 };

@@ -28,8 +28,11 @@ export const bakedPulsar = async (
     archive: await pulsarArchive(),
   });
 
-export const pulsarImage = async (tools: readonly string[] = []): Promise<Image> => {
-  const { image } = await bakedPulsar(tools);
+export const pulsarImage = async (
+  tools: readonly string[] = [],
+  distribution?: Distribution,
+): Promise<Image> => {
+  const { image } = await bakedPulsar(tools, distribution);
   return withPrograms(
     await forClusters(image, { 'etc/systemd/system/hostkeel-.service.d/small.conf': small }),
   );

@@ -17,6 +17,7 @@ import { policyOfProfile } from './roles.ts';
 
 interface Parts {
   readonly bed: Bed;
+  readonly memoryMb: number;
   readonly aws: Aws;
   readonly moto: string;
   readonly groups: Groups;
@@ -143,7 +144,7 @@ export class Instances {
   }
 
   async #layOut(group: AutoScalingGroup, instanceId: string): Promise<Host> {
-    const { bed, aws, moto, groups, endpoints } = this.#parts;
+    const { bed, memoryMb, aws, moto, groups, endpoints } = this.#parts;
     const template = await groups.templateOf(group);
     const address = await this.#announce(
       group,
@@ -165,7 +166,7 @@ export class Instances {
       address,
       instanceId,
       devices,
-      memoryMb: 2_048,
+      memoryMb,
     });
     this.#releases.set(
       host,

@@ -73,8 +73,8 @@ const accountAt = (aws: Aws, moto: string, ec2: string): Readonly<Record<string,
   VCR_PATH: aws.directory,
 });
 
-/** With a bed, the instances of its groups boot there. */
-export const startReader = async (bed?: Bed): Promise<Reader> => {
+/** With a bed, the instances of its groups boot there, each with that much memory. */
+export const startReader = async (bed?: Bed, memoryMb = 2_048): Promise<Reader> => {
   // This machine stands for a host, on which `agent doctor` looks for the backup tool.
   const programs = ensurePackages(['openssh-client', 'mariadb-backup', 'mariadb-client-core']).then(
     ensurePacker,
@@ -90,7 +90,8 @@ export const startReader = async (bed?: Bed): Promise<Reader> => {
   const moto = `http://127.0.0.1:${motoPort}`;
   const groups = new Groups(moto);
   const instances =
-    bed && new Instances({ bed, aws, moto, groups, endpoints: await openEndpoints(bed, aws, moto) });
+    bed &&
+    new Instances({ bed, memoryMb, aws, moto, groups, endpoints: await openEndpoints(bed, aws, moto) });
   const ec2 = ec2Before(moto, groups, instances);
   const cloudWatch = cloudWatchBefore(moto);
   const env = {
@@ -122,7 +123,7 @@ export const startReader = async (bed?: Bed): Promise<Reader> => {
     type: async (commands, input = '') => {
       const script = `. "$0"\n${commands}\n{ export -p | grep -v '^declare -[a-z]*r'; printf 'cd %q\\n' "$PWD"; } >"$0"`;
       const argv = ['bash', '--norc', '-aeu', '-o', 'pipefail', '-c', script, shell];
-      const { code, stdout, stderr } = await run(argv, { env, input, timeoutMs: 600_000 });
+      const { code, stdout, stderr } = await run(argv, { env, input, timeoutMs: 1_500_000 });
       if (code !== 0) throw new Error(`exit ${code} of\n${commands}\n${stdout.slice(-2000)}\n${stderr}`);
       return stdout;
     },
