@@ -185,6 +185,17 @@ export const mysqlImage = async (): Promise<Image> => {
   return { name: 'mysql', layers: [layer], unified: true };
 };
 
-/** The same with the package that its users install, of which nothing ran. */
+/** Debian sid, for what no release has yet. */
+export const sidImage = async (): Promise<Image> => {
+  await ensureBedTools();
+  const layer = await cached({
+    name: 'sid',
+    inputs: { suite: 'sid', packages: basePackages, version: 2 },
+    build: (directory) => bootstrap('sid', basePackages, directory),
+  });
+  return { name: 'sid', layers: [layer], unified: true };
+};
+
+/** Debian sid with the package of MySQL that its users install, of which nothing ran. */
 export const mysqlServerImage = async (): Promise<Image> =>
   withPackages(await mysqlImage(), 'mysql-server', ['mysql-server'], neverRan('mysql.service'));

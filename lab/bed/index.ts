@@ -10,6 +10,7 @@ export {
   mysqlServerImage,
   packageFiles,
   securityUpdates,
+  sidImage,
   withPackages,
 } from './image.ts';
 export { withLock } from './lock.ts';

@@ -7,6 +7,7 @@ import {
   mysqlServerImage,
   packageFiles,
   securityUpdates,
+  sidImage,
   withAgent,
   withPackages,
   withPrograms,
@@ -109,6 +110,17 @@ export const postgresql15Packages = async (): Promise<Image> =>
     'postgresql-15',
     ['postgresql-15', 'perl', 'pgbackrest', 'haproxy'],
     'pg_dropcluster 15 main; systemctl disable haproxy',
+  );
+
+/** Debian sid's PostgreSQL 18 without its cluster `main`, with pgBackRest and the agent. */
+export const postgresql18Image = async (): Promise<Image> =>
+  withAgent(
+    await withPackages(
+      await sidImage(),
+      'postgresql-18',
+      ['postgresql-18', 'perl', 'pgbackrest'],
+      'pg_dropcluster 18 main',
+    ),
   );
 
 /** With the agent, and a repository that has a later minor version and the exporter. */

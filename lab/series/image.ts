@@ -12,6 +12,7 @@ import { layerByScript } from '../bed/overlay.ts';
 import { type ServerName, small } from '../cluster/images.ts';
 import { forClusters } from '../image/baked.ts';
 import { buildOrchestratorDeb, orchestratorNeeds } from '../orchestrator/index.ts';
+import type { MysqlRelease } from './conda.ts';
 import { mariadbLayer, mysqlLayer } from './packages.ts';
 
 export const series = {
@@ -33,10 +34,10 @@ systemctl disable mysql.service
 rm -r /usr/sbin/policy-rc.d /var/lib/mysql/taken /var/lib/apt/lists/*
 chown mysql:mysql /var/lib/mysql`;
 
-const oldMysql = async (): Promise<Image> => {
-  const below = onTop(await baseImage(), await mysqlLayer('8.0.33'));
+const installedMysql = async (release: MysqlRelease): Promise<Image> => {
+  const below = onTop(await baseImage(), await mysqlLayer(release));
   const installed = await cached({
-    name: 'mysql-8.0',
+    name: `mysql-${release.slice(0, 3)}`,
     inputs: { below: below.layers, install },
     build: (directory) => layerByScript(below.layers, directory, install),
   });
@@ -46,13 +47,20 @@ const oldMysql = async (): Promise<Image> => {
 /** Without the agent. apt has no lists until `apt-get update`. */
 export const upgradableServer = async (server: ServerName): Promise<Image> =>
   server === 'mysql'
-    ? onTop(await oldMysql(), await mysqlLayer('8.4.0'), await mysqlLayer('8.4.2'))
+    ? onTop(await installedMysql('8.0.33'), await mysqlLayer('8.4.0'), await mysqlLayer('8.4.2'))
     : onTop(await mariadbImage(), await mariadbLayer('11.8'), await mariadbLayer('10.11'));
 
-/** For `ClusterOptions.image`. The agent installs Orchestrator, if it is configured. */
-export const upgradableImage = async (server: ServerName, dist?: string): Promise<Image> => {
+/** The agent installs Orchestrator, if it is configured. */
+const forCluster = async (installed: Image, server: ServerName, dist?: string): Promise<Image> => {
   const below = await (server === 'mysql' ? baseImage() : mariadbImage());
   const debs = [await buildOrchestratorDeb(), ...(await packageFiles(below, orchestratorNeeds))];
-  const image = await withRepository(await withAgent(await upgradableServer(server), dist), debs);
+  const image = await withRepository(await withAgent(installed, dist), debs);
   return forClusters(image, server === 'mysql' ? { 'etc/hostkeel/conf.d/10-small.yaml': small } : {});
 };
+
+/** For `ClusterOptions.image`. */
+export const upgradableImage = async (server: ServerName, dist?: string): Promise<Image> =>
+  forCluster(await upgradableServer(server), server, dist);
+
+/** The same with MySQL 8.4 from the start. */
+export const mysql84Image = async (): Promise<Image> => forCluster(await installedMysql('8.4.2'), 'mysql');

@@ -83,16 +83,9 @@ const pulsarServers = async ({ files }: Ports): Promise<readonly InstalledServer
   return version === undefined ? [] : [{ product: 'pulsar', version }];
 };
 
+export const installedServers = async (ports: Ports, ctx: CallContext): Promise<readonly InstalledServer[]> =>
+  (await Promise.all([postgresqlServers(ports, ctx), mysqlServers(ports, ctx), pulsarServers(ports)])).flat();
+
 /** `release`: the version of the agent that asks. */
-export const imageTagsOfHost = async (
-  ports: Ports,
-  release: string,
-  ctx: CallContext,
-): Promise<ImageTags> => {
-  const found = await Promise.all([
-    postgresqlServers(ports, ctx),
-    mysqlServers(ports, ctx),
-    pulsarServers(ports),
-  ]);
-  return imageTagsOf(found.flat(), release);
-};
+export const imageTagsOfHost = async (ports: Ports, release: string, ctx: CallContext): Promise<ImageTags> =>
+  imageTagsOf(await installedServers(ports, ctx), release);

@@ -23,7 +23,7 @@ export interface InstalledServer {
   readonly sortsWith?: readonly { readonly library: 'glibc' | 'icu'; readonly version: string }[];
 }
 
-const seriesOf = ({ product, version }: InstalledServer): string =>
+export const seriesOf = ({ product, version }: InstalledServer): string =>
   `${product}-${version
     .split(/\D/)
     .slice(0, product === 'postgresql' ? 1 : 2)

@@ -18,6 +18,7 @@ import { packageProbes } from '../doctor/packages.ts';
 import { metadataProbe, rootProbe } from '../doctor/privileges.ts';
 import { insideProbes, probesFor } from '../doctor/probes.ts';
 import { storedProbe } from '../doctor/stored.ts';
+import { supportProbe } from '../doctor/support.ts';
 import { backupsOf, cloningOf } from './with-backups.ts';
 
 const timeoutMs = 15_000;
@@ -94,6 +95,7 @@ const probesOf = async (
         ? [
             metadataProbe(adapters.processes, collector, services, state.now()),
             rootProbe(agent.config, opened.sources),
+            supportProbe(adapters),
           ]
         : []),
       ...confinementProbes(adapters, agent.config, ctx.paths),

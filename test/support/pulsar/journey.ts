@@ -28,6 +28,9 @@ export interface Wanted {
   readonly tokens?: { readonly anonymous: 'allowed' | 'refused'; readonly super_users: readonly string[] };
   readonly brokerSettings?: object | undefined;
   readonly brokerStage?: { readonly timeout: string } | undefined;
+  /** Of the cluster, which has three hosts and SSM by default. */
+  readonly size?: number;
+  readonly store?: 'dynamodb';
 }
 
 export const yamlOf = (wanted: Wanted): string => {
@@ -35,6 +38,8 @@ export const yamlOf = (wanted: Wanted): string => {
   const file = parse(yaml);
   const { zookeeper, bookkeeper, broker } = file.services;
   file.cluster.settle = '2s';
+  file.cluster.expected = wanted.size ?? 3;
+  file.roles.provider = wanted.store ?? 'ssm';
   file.timing = { cycle: '5s', forming_cycle: '2s', discovery: '10s', restart_interval: '1s' };
   for (const { options } of [zookeeper, bookkeeper, broker]) options.version = version;
   for (const { options } of tlsOfBrokersOnly ? [broker] : [zookeeper, bookkeeper, broker])
@@ -123,11 +128,12 @@ export const form = async (): Promise<void> => {
 };
 
 /** For the top of the test file, before its steps. `first` gives what the hosts' file has at first. */
-export const beginJourney = (name: string, first: (cluster: Cluster) => Promise<Wanted>): void => {
+export const beginJourney = (name: string, first: (cluster: Cluster) => Promise<Wanted>, size = 3): void => {
   let cluster: Cluster | undefined;
   beforeAll(async () => {
     cluster = await layCluster({
       name,
+      size,
       yaml: yamlOf({}),
       image: await pulsarImage(),
       tags: tagsOf,
@@ -140,9 +146,9 @@ export const beginJourney = (name: string, first: (cluster: Cluster) => Promise<
       logFile: join(bed.directory, 'archives.log'),
     });
     await aws.world.putSecret(secretName, secretWith({ 'pulsar-tokens': tokenKey }));
-    const wanted = await first(cluster);
+    const wanted = { ...(await first(cluster)), size };
     for (const [at, host] of hosts.entries()) {
-      await aws.world.setZone(idOf(host), zones[at] ?? '');
+      await aws.world.setZone(idOf(host), zones[at % zones.length] ?? '');
       await host.writeFile('/etc/hostkeel/agent.yaml', yamlOf(wanted));
     }
     const brokers: readonly Host[] = hosts.slice(0, 2);

@@ -36,7 +36,8 @@ export const fileOf = (name: string): string => `test/${name}.test.ts`;
 export const isLong = ({ name }: Scenario): boolean => !defaultScenarios.has(name);
 
 /** Their JVMs start again and again. Beside another scenario they miss their deadlines, and both take longer than in turn. */
-export const runsAlone = ({ name }: Scenario): boolean => /^e2e\/pulsar(-life)?\//.test(name);
+export const runsAlone = ({ name }: Scenario): boolean =>
+  /^e2e\/(pulsar(-life)?\/|supported\/pulsar)/.test(name);
 
 /** The first sentence of the comment that opens a file. */
 export const aboutOf = (source: string): string => {
