@@ -4,7 +4,7 @@ import { setFrozen } from './cgroup.ts';
 import { attachDisk, cutDisks, diskAt, pathsOf, recoverDisks, releaseDisks } from './disks.ts';
 import { execIn, readIn, spawnIn, writeIn } from './enter.ts';
 import { readOnlyDisk, smallDisk, undoDisk } from './inner-mounts.ts';
-import { linkUnit, unlinkUnit } from './layout.ts';
+import { dateMachineId, linkUnit, unlinkUnit } from './layout.ts';
 import { consoleTail, kill, leaderOf, type Machine, nspawnRef, powerOff, start } from './machine.ts';
 import { setWire } from './netns.ts';
 import { must } from './run.ts';
@@ -103,7 +103,10 @@ export const createHost = (machine: Machine): Host => {
     instanceId: host.instanceId,
     root,
     leaderPid: () => leaderOf(machine),
-    boot: (until = 'reachable') => boot(machine, until, wireCut),
+    boot: (until = 'reachable') => {
+      dateMachineId(root);
+      return boot(machine, until, wireCut);
+    },
     powerOff: () => powerOff(machine),
     pullPlug: () => pullPlug(machine),
     exec: (argv, options) => execIn(machine, argv, options),

@@ -1,6 +1,6 @@
 /** What makes one host of an image: its name, identity and address, written before it boots. */
 import { randomBytes } from 'node:crypto';
-import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, rmSync, statSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { bridgeAddress, metadataAddress } from './netns.ts';
 import type { HostRecord } from './record.ts';
@@ -65,6 +65,7 @@ export const layOut = (root: string, host: HostRecord): void => {
   put(root, 'etc/hostname', `${host.name}\n`);
   put(root, 'etc/hosts', `127.0.0.1 localhost\n${host.address} ${host.name}\n`);
   put(root, 'etc/machine-id', `${randomBytes(16).toString('hex')}\n`);
+  utimesSync(join(root, 'etc/machine-id'), 0, 0);
   put(root, 'etc/systemd/network/10-host0.network', network(host.address));
   put(root, 'etc/systemd/journald.conf.d/bed.conf', journal);
   mkdirSync(join(root, 'var/log/journal'), { recursive: true });
@@ -82,3 +83,10 @@ export const linkUnit = (root: string, unit: string): void =>
 
 export const unlinkUnit = (root: string, unit: string): void =>
   rmSync(join(root, wanted(unit)), { force: true });
+
+/** A real machine gets its id at its first boot. The agent reads that time from the file. */
+export const dateMachineId = (root: string): void => {
+  const file = join(root, 'etc/machine-id');
+  const now = (Date.now() + 1) / 1_000;
+  if (statSync(file, { throwIfNoEntry: false })?.mtimeMs === 0) utimesSync(file, now, now);
+};

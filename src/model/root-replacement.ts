@@ -26,7 +26,7 @@ export interface DataPlaces {
 
 /** Why a host's root volume must not be replaced. */
 export interface RootObstacle {
-  readonly kind: 'data' | 'transactions' | 'upgrade' | 'downtime' | 'primary' | 'needed' | 'backup';
+  readonly kind: 'data' | 'transactions' | 'edit' | 'upgrade' | 'downtime' | 'primary' | 'needed' | 'backup';
   readonly because: string;
   readonly remedy: string;
 }
@@ -38,6 +38,8 @@ export const endsByItself = ({ kind }: { readonly kind: string }): boolean =>
 export interface RootRequest {
   /** The described services whose data on the root volume may be lost. */
   readonly discards: readonly string[];
+  /** Files of the configuration that were edited on this host may be lost. */
+  readonly newConfiguration: boolean;
   /** Clients may go without a host that has no substitute. */
   readonly downtime: boolean;
   /** The cluster's state does not count, as for the way back from a bad image. */

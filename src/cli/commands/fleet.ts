@@ -113,7 +113,10 @@ const options: readonly OptionSpec[] = [
     'with image: give up the data that this described service has on root volumes',
   ),
   flag('downtime', 'with image: also reboot a host that clients cannot do without'),
-  flag('new-configuration', 'with image: go on although hosts return with another configuration'),
+  flag(
+    'new-configuration',
+    'with image: give up edits on the hosts, and accept that they return with another configuration',
+  ),
 ];
 
 /** A full or read-only disk on the operator's machine is no bug. */

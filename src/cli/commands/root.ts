@@ -43,7 +43,7 @@ const tagsOf = async (ctx: CommandContext) => {
 };
 
 export const command: Command = {
-  usage: ['check|prepare [--discard SERVICE]… [--downtime] [--force]', 'cancel'],
+  usage: ['check|prepare [--discard SERVICE]… [--new-configuration] [--downtime] [--force]', 'cancel'],
   about:
     'agent fleet image runs these on each host. You need them only to replace a root volume with another tool.\n' +
     'A host that still has its root volume 30 minutes after "prepare" cancels by itself.\n\n' +
@@ -55,6 +55,7 @@ export const command: Command = {
   },
   options: [
     repeated('discard', 'SERVICE', 'give up the data that this described service has on the root volume'),
+    flag('new-configuration', 'give up the edits of the configuration that were made on this host'),
     flag('downtime', 'accept that clients cannot do without this host'),
     flag('force', 'do not ask whether the cluster can spare this host, and do not wait for its backup'),
   ],
@@ -63,7 +64,7 @@ export const command: Command = {
     const [action = ''] = ctx.args;
     const query = new URLSearchParams([
       ...optionList(ctx.options, 'discard').map((name): [string, string] => ['discard', name]),
-      ...['downtime', 'force']
+      ...['new-configuration', 'downtime', 'force']
         .filter((name) => optionFlag(ctx.options, name))
         .map((name): [string, string] => [name, 'yes']),
     ]);

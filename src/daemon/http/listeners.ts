@@ -114,6 +114,7 @@ const rootRoutes = (control: RootControl): Routes => {
       controlAnswer(() =>
         control[verb]({
           discards: query.getAll('discard'),
+          newConfiguration: query.has('new-configuration'),
           downtime: query.has('downtime'),
           forced: query.has('force'),
         }),

@@ -13,10 +13,13 @@ import { lastKnown } from '../../model/reading.ts';
 import { docPage } from '../../model/remedies.ts';
 import type { RootObstacle, RootRequest } from '../../model/root-replacement.ts';
 import { systemPaths } from '../../model/volume.ts';
+import { editedFiles } from './edited-files.ts';
 
 export interface RootHost {
   readonly files: Files;
   readonly config: Pick<AgentConfig, 'roles'>;
+  /** The configuration's main file. */
+  readonly configPath: string;
   readonly facts: Pick<Facts, 'state' | 'members' | 'identity'>;
   readonly services: readonly Pick<BoundService, 'name' | 'places' | 'backup' | 'repository'>[];
 }
@@ -98,6 +101,13 @@ const transactionObstacles = async ({
   }));
 };
 
+const editObstacles = async ({ files, configPath }: RootHost): Promise<readonly RootObstacle[]> =>
+  (await editedFiles(files, configPath)).map((path) => ({
+    kind: 'edit',
+    because: `${path} was written after the first boot, so a new root volume would not have it as it is`,
+    remedy: `put the change into the image or a store (${docPage('stored-configuration')}), or give it up; then add --new-configuration`,
+  }));
+
 const upgradeObstacles = ({ facts, services }: RootHost): readonly RootObstacle[] =>
   services
     .flatMap(({ name }) => orderInForce(facts, name) ?? [])
@@ -114,6 +124,7 @@ export const lossObstacles = async (
 ): Promise<readonly RootObstacle[]> => [
   ...(await dataObstacles(host, request)),
   ...(await transactionObstacles(host)),
+  ...(request.newConfiguration ? [] : await editObstacles(host)),
   ...upgradeObstacles(host),
 ];
 

@@ -9,6 +9,7 @@ import type { Files } from '../../host/files/port.ts';
 import type { StateHolder } from '../../host/state/holder.ts';
 import { again, poll } from '../../lib/poll.ts';
 import { Slots } from '../../lib/slots.ts';
+import type { Paths } from '../../model/config.ts';
 import { OperatorError } from '../../model/errors.ts';
 import type { Log } from '../../model/log.ts';
 import { type NoteWrites, withNotes } from '../../model/note.ts';
@@ -33,6 +34,7 @@ export interface RootReplacementDeps {
   readonly state: StateHolder;
   readonly savedState: Pick<SavedState, 'sweep'>;
   readonly files: Files;
+  readonly paths: Pick<Paths, 'config'>;
   readonly overview: () => Promise<Overview>;
   /** Whether a job on this host holds the lock of that name. */
   readonly isLocked: (name: string) => boolean;
@@ -53,9 +55,12 @@ export class RootReplacement {
   }
 
   async check(request: RootRequest): Promise<RootReport> {
-    const { agent, files, overview, isLocked } = this.#deps;
+    const { agent, files, paths, overview, isLocked } = this.#deps;
     const { facts, services } = this.#running();
-    const losses = await lossObstacles({ files, config: agent.config, facts, services }, request);
+    const losses = await lossObstacles(
+      { files, config: agent.config, configPath: paths.config, facts, services },
+      request,
+    );
     if (request.forced || this.#isPrepared()) return this.#report(losses);
     const others = [clusterObstacle(await overview()), backupObstacle(services, isLocked)]
       .filter((one) => one !== undefined)

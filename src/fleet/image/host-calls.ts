@@ -38,7 +38,7 @@ export interface RootAnswer {
   /** What an operator has to remove. */
   readonly lasting: readonly Objection[];
   /** What may end by itself. */
-  readonly passing: readonly Objection[];
+  readonly passing: readonly (Objection & { readonly kind?: string })[];
 }
 
 const earlierRelease: Objection = {

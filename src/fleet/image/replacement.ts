@@ -172,9 +172,8 @@ const goBack = async (context: RollContext, turn: Turn, host: Host, waited: Wait
 
 const otherConfiguration = ({ again }: RollContext, { label }: Host): Objection => ({
   host: label,
-  because:
-    'it has returned with another configuration: a new root volume has only that of the user data or the image',
-  remedy: `copy /etc/hostkeel from another host, or go on with: ${again()} --new-configuration`,
+  because: 'it has returned with another configuration, which is that of the user data and the new image',
+  remedy: `see whether agent config show on that host is as you want it, and go on with: ${again()} --new-configuration`,
 });
 
 /** Sees a turn through that has begun, also in another run. Returns once the cluster is healthy, whichever image the host has. */

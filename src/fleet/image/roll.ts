@@ -3,6 +3,7 @@
  * hosts are left, and a tag of the group which one has its turn. So a run keeps nothing, and the same command goes on with a roll.
  */
 import { showDuration } from '../../lib/quantity.ts';
+import { shellWord } from '../../lib/shell.ts';
 import { OperatorError } from '../../model/errors.ts';
 import { type Host, needHosts, parseSelection } from '../hosts.ts';
 import type { Group, Image, Root } from '../port.ts';
@@ -57,12 +58,15 @@ const refuse = (objections: readonly Objection[]): void => {
   if (objections.length > 0) throw new Stop('refused', objections);
 };
 
-/** Whether the cluster can spare a host is asked again at its turn. Everything else is known for all hosts before the first. */
+/**
+ * Everything but whether a host can be spared is known for all hosts before the first. That is asked again at its turn, so this
+ * only returns what the hosts would wait for now.
+ */
 const checkHosts = async (
   context: RollContext,
   image: Image & Root,
   hosts: readonly Host[],
-): Promise<void> => {
+): Promise<readonly Objection[]> => {
   const online = await waitFor(
     context,
     hosts.map(({ id }) => id),
@@ -81,6 +85,7 @@ const checkHosts = async (
       return {
         lasting: named([...lasting, ...tags, ...rootObjections(image, root)]),
         silent: report === undefined ? named(passing) : [],
+        waits: named(passing.filter(({ kind }) => kind !== 'primary')),
       };
     }),
   );
@@ -88,6 +93,7 @@ const checkHosts = async (
   refuse(found.flatMap(({ lasting }) => lasting));
   const silent = found.flatMap((one) => one.silent);
   if (silent.length > 0) throw new Stop('held', silent);
+  return found.flatMap((one) => one.waits);
 };
 
 /** Waits until the group is whole and healthy, and nothing is paused. */
@@ -101,7 +107,8 @@ const passGate = async (context: RollContext): Promise<readonly HostReadiness[]>
     ...standings.flatMap(({ host, pause }) => (pause === undefined ? [] : [`${host.label} is ${pause}`])),
   ];
   const gate = await waitFor(context, [`asg=${group.name}`], 'healthy', { holds });
-  if (gate.outcome !== 'ready') throw new Stop('held', lacksOf(gate, 'healthy', context.again()));
+  const remedy = `follow the remedies of agent status --group ${shellWord(group.name)}, and then: ${context.again()}`;
+  if (gate.outcome !== 'ready') throw new Stop('held', lacksOf(gate, 'healthy', remedy));
   return gate.standings;
 };
 
@@ -201,9 +208,10 @@ export const rollImage = async (context: RollContext, request: ImageRequest): Pr
     const hosts = await left();
     if (hosts.length === 0) return 'done';
     refuse([...objections, ...groupObjections(group)]);
-    if (request.isDryRun) await checkHosts(context, image, hosts);
-    else await rollHosts(context, image, () => (switchovers += 1));
-    return request.isDryRun ? 'planned' : 'done';
+    if (!request.isDryRun) return rollHosts(context, image, () => (switchovers += 1)).then(() => 'done');
+    const waits = [...(await checkHosts(context, image, hosts)), ...unsettledIn(group, context.again())];
+    if (waits.length > 0) throw new Stop('held', waits);
+    return 'planned';
   };
   const ended = await run().then(
     (outcome) => ({ outcome, reasons: [] }),

@@ -86,7 +86,7 @@ export const run = async (ctx: CommandContext): Promise<Exit> => {
   };
   const fleet = await openFleet(ctx);
   const screen = new Screen(ctx);
-  const repeated = givenWords(ctx, ['profile', 'region', 'discard', 'downtime']);
+  const repeated = givenWords(ctx, ['profile', 'region', 'discard', 'downtime', 'new-configuration']);
   const began = performance.now();
   const rolled = await rollImage(
     {
@@ -94,7 +94,7 @@ export const run = async (ctx: CommandContext): Promise<Exit> => {
       fleet,
       roots: await fleet.cloud.roots(),
       group,
-      hostOptions: givenWords(ctx, ['discard', 'downtime']),
+      hostOptions: givenWords(ctx, ['discard', 'downtime', 'new-configuration']),
       acceptsConfiguration: optionFlag(ctx.options, 'new-configuration'),
       again: (image = to) =>
         ['agent', 'fleet', 'image', '--group', group, ...(image ? ['--to', image] : []), ...repeated]

@@ -94,6 +94,25 @@ export const describeRolls = (options: ClusterOptions & { readonly yaml: string 
     expect(await roots().tasks()).toEqual([]);
   });
 
+  step('stops before the first host for an edit that only the primary has', async () => {
+    const [primary] = await roles();
+    const file = '/etc/hostkeel/conf.d/hotfix.yaml';
+    const image = await registerImage(cluster);
+    await primary.writeFile(file, 'timing: { discovery: 20s }\n');
+    expect(await rollOut(cluster, image, 4)).toContain(
+      `${idOf(primary)}: ${file} was written after the first boot`,
+    );
+    await rollOut(cluster, image, 0, '--dry-run', '--new-configuration');
+    await primary.run(['rm', file]);
+  });
+
+  step('says in a dry run that it would wait for a paused host', async () => {
+    const [, one] = await roles();
+    await operate(one, 'pause --reason repair');
+    expect(await rollOut(cluster, await registerImage(cluster), 75, '--dry-run')).toContain('paused');
+    await operate(one, 'resume');
+  });
+
   step('names a missing right in a dry run', async () => {
     const policy = fleetPolicy({ region: undefined, tags: [], bucket: undefined, groups: ['billing'] });
     const args = ['fleet', 'image', '--group', 'orders', '--to', await registerImage(cluster), '--dry-run'];

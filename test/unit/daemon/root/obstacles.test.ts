@@ -21,7 +21,9 @@ const web = { dependsOn: [], units: [], files: [], folders: [], found: [], data:
 
 const found = async (arrange: (files: FakeFiles) => unknown, discards: readonly string[] = []) => {
   const files = new FakeFiles(new FakeClock());
-  for (const path of ['/data', '/saved', '/srv/web']) files.put(path, '', { type: 'directory' });
+  for (const path of ['/data', '/saved', '/srv/web', '/etc/hostkeel'])
+    files.put(path, '', { type: 'directory' });
+  files.put('/etc/machine-id', 'a', { changedAt: 100 });
   files.mounts.set('/data', 2);
   arrange(files);
   const facts = { ...by.facts(), state: { ...emptyState, services: { web } } };
@@ -29,9 +31,15 @@ const found = async (arrange: (files: FakeFiles) => unknown, discards: readonly 
     files,
     facts,
     config: by.config(),
+    configPath: '/etc/hostkeel/agent.yaml',
     services: [{ name: 'db', places }, { name: 'web' }],
   };
-  const obstacles = await lossObstacles(host, { discards, downtime: false, forced: false });
+  const obstacles = await lossObstacles(host, {
+    discards,
+    newConfiguration: false,
+    downtime: false,
+    forced: false,
+  });
   return obstacles.map(({ because }) => because);
 };
 
@@ -51,6 +59,31 @@ it.each<[string, (files: FakeFiles) => unknown, string]>([
 ])('names %s once, and lets only a described service be given up', async (_, arrange, because) => {
   expect(await found(arrange)).toEqual([expect.stringContaining(because)]);
   expect(await found(arrange, ['db', 'web'])).toHaveLength(because.includes('web') ? 0 : 1);
+});
+
+it('names the files of the configuration that neither the image nor the user data has written', async () => {
+  const written = (times: { readonly [name: string]: number }) => (files: FakeFiles) => {
+    for (const path of ['/etc/hostkeel/conf.d', '/var/lib/cloud/instance/sem'])
+      files.put(path, '', { type: 'directory' });
+    for (const [path, changedAt] of Object.entries(times)) files.put(path, '', { changedAt });
+  };
+  const times = {
+    '/etc/hostkeel/image.yaml': 50,
+    '/etc/hostkeel/agent.yaml': 110,
+    '/etc/hostkeel/conf.d/hotfix.yaml': 200,
+    '/etc/hostkeel/conf.d/.hotfix.yaml.swp': 200,
+    '/etc/hostkeel/stored.json': 200,
+    '/etc/hostkeel/agent.yaml.example': 200,
+  };
+  const pathsIn = async (arrange: (files: FakeFiles) => unknown) =>
+    (await found(arrange)).map((text) => text.split(' ')[0]);
+  expect(
+    await pathsIn(written({ ...times, '/var/lib/cloud/instance/sem/config_scripts_user': 120 })),
+  ).toEqual(['/etc/hostkeel/conf.d/hotfix.yaml']);
+  expect(await pathsIn(written(times))).toEqual([
+    '/etc/hostkeel/agent.yaml',
+    '/etc/hostkeel/conf.d/hotfix.yaml',
+  ]);
 });
 
 it('waits for a backup of either database, and for no other job', () => {
