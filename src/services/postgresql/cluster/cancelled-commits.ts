@@ -1,13 +1,14 @@
 /** Finds in the journal whether clients have cancelled commits that waited. The server logs that before it reports their success. */
 import type { ServicePorts } from '../../../engine/profile/ports.ts';
 import type { CallContext } from '../../../model/call.ts';
-import type { Instant } from '../../../model/time.ts';
-import { within } from '../../common/observe.ts';
+import { unitOf, within } from '../../common/observe.ts';
 import type { Input } from '../options.ts';
 import { placesOf } from '../places.ts';
 
 const cancel = 'canceling wait for synchronous replication due to user request';
 const promotion = 'database system is ready to accept connections';
+
+const newestEntry = ['journalctl', '--quiet', '--reverse', '--lines=1', '--output=cat'];
 
 /** Empty if there is none, and undefined if the journal is too slow. */
 const newestLine = async (
@@ -16,16 +17,27 @@ const newestLine = async (
   ctx: CallContext,
   ...filters: readonly string[]
 ): Promise<string | undefined> => {
-  const argv = [
-    'journalctl',
-    '--quiet',
-    '--reverse',
-    '--lines=1',
-    '--output=cat',
-    `--unit=${placesOf(input).unit}`,
-  ];
-  const result = await processes.run([...argv, ...filters], {}, ctx).catch(() => undefined);
+  const argv = [...newestEntry, `--unit=${placesOf(input).unit}`, ...filters];
+  const result = await processes.run(argv, {}, ctx).catch(() => undefined);
   return result?.timedOut ? undefined : result?.stdout;
+};
+
+/**
+ * The journal's id of this boot, from an entry of the running agent. Times do not tell boots apart, because a clock may have been set
+ * back. And in a container, a service may see another id than the journal has.
+ */
+const bootInJournal = async (
+  { processes, units }: ServicePorts,
+  ctx: CallContext,
+): Promise<string | undefined> => {
+  const { invocation } = await unitOf(units, 'hostkeel.service', ctx);
+  const argv = [
+    ...newestEntry,
+    '--output-fields=_BOOT_ID',
+    '--output=export',
+    `_SYSTEMD_INVOCATION_ID=${invocation}`,
+  ];
+  return /^_BOOT_ID=(\w{32})$/m.exec((await processes.run(argv, {}, ctx)).stdout)?.[1];
 };
 
 /** For a former primary. Undefined unless the journal is whole from its promotion on, which it is not after a reboot. */
@@ -33,12 +45,12 @@ export const wasCancelled = async (
   input: Input,
   ports: ServicePorts,
   ctx: CallContext,
-  { wall, mono }: Instant,
 ): Promise<boolean | undefined> => {
+  const patient = within(ctx, 8_000);
+  const boot = await bootInJournal(ports, patient).catch(() => undefined);
+  if (boot === undefined) return undefined;
   const pattern = `--grep=${cancel}|${promotion}|^Suppressed \\d+ messages`;
-  // --boot can find nothing in a container, where a service may see another boot id than the journal has.
-  const thisBoot = `--since=@${Math.ceil((wall - mono) / 1_000)}`;
-  const line = (await newestLine(input, ports, within(ctx, 8_000), pattern, thisBoot)) ?? '';
+  const line = (await newestLine(input, ports, patient, pattern, `--boot=${boot}`)) ?? '';
   if (line.includes(cancel)) return true;
   const hidesWarnings = Object.keys(input.options.settings).some(
     (name) => name.toLowerCase() === 'log_min_messages',

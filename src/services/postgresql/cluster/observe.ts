@@ -193,7 +193,7 @@ export const observeMember = async (
   const conninfo = conninfoOf(input, base, single, holder.address);
   const primary = await attempt(at, () => askPrimary(conninfo, binaries, holder.address, ports, ctx));
   const cancelled = returnedOf(input, base, observed)?.saves && {
-    wasCancelled: await wasCancelled(input, ports, ctx, at),
+    wasCancelled: await wasCancelled(input, ports, ctx),
   };
   return { ...single, cluster: { ...cluster, primary, ...cancelled } };
 };
