@@ -29,6 +29,12 @@ const byNotice = ({ facts, statuses, writer }: SwitchoverSnapshot, voter: Voter)
   return outlasts ? undefined : `it ${noticeText(own)}`;
 };
 
+/** As the primary, it would need another switchover for its restart. */
+const awaitsRestart = ({ statuses }: SwitchoverSnapshot, { instance }: Voter): boolean => {
+  const { wants = [], scheduled } = statuses.get(instance)?.governor ?? {};
+  return wants.length > 0 || scheduled === true;
+};
+
 /** Lower is better, and the first difference decides. */
 const rankOf = (snapshot: SwitchoverSnapshot, voter: Voter): readonly number[] => {
   const { facts, statuses, writer } = snapshot;
@@ -37,7 +43,6 @@ const rankOf = (snapshot: SwitchoverSnapshot, voter: Voter): readonly number[] =
     list?.members.find(({ id }) => id === instance),
   );
   const isNew = own?.inServiceSince !== undefined && facts.at.wall - own.inServiceSince < registrationMs;
-  const { wants = [], scheduled } = statuses.get(voter.instance)?.governor ?? {};
   return [
     comparisonRank(snapshot, voter.instance),
     Number(publishedOf(snapshot, voter.instance).lacks.length > 0),
@@ -48,8 +53,7 @@ const rankOf = (snapshot: SwitchoverSnapshot, voter: Voter): readonly number[] =
     ofPrimary?.lifecycle === 'leaving' ? -(own?.launched ?? 0) : 0,
     // The group may still abandon it.
     Number(own?.launching === true),
-    // As the primary, it would need another switchover for its restart.
-    Number(wants.length > 0 || scheduled === true),
+    Number(awaitsRestart(snapshot, voter)),
     publishedOf(snapshot, voter.instance).lagSeconds ?? 0,
   ];
 };
@@ -194,24 +198,29 @@ const objection = (snapshot: SwitchoverSnapshot, voter: Voter): readonly Objecti
   return because === undefined ? [] : [{ because: `${nameOfVoter(voter)}: ${because}`, remedy }];
 };
 
-/** Objects only while another voter will do. */
-const unequipped = (snapshot: SwitchoverSnapshot, voter: Voter): readonly Objection[] => {
+/** Objects to a library that it lacks and to a pending restart, but only while another voter will do without that fault. */
+const secondBest = (snapshot: SwitchoverSnapshot, voter: Voter): readonly Objection[] => {
   const lacksOf = ({ instance }: Voter) => publishedOf(snapshot, instance).lacks;
-  const better = snapshot.list.members.find(
+  const equipped = snapshot.list.members.filter(
     (other) =>
       other.instance !== snapshot.writer.instance &&
       lacksOf(other).length === 0 &&
       comparisonRank(snapshot, other.instance) === 0 &&
       objection(snapshot, other).length === 0,
   );
-  return lacksOf(voter).length === 0 || better === undefined
-    ? []
-    : [
-        {
-          because: `${nameOfVoter(voter)}: it lacks ${lacksOf(voter).join(', ')}`,
-          remedy: `install that there, or use --to ${better.instance}`,
-        },
-      ];
+  const instead = (others: readonly Voter[], fault: string, remedy: string): readonly Objection[] =>
+    others.slice(0, 1).map(({ instance }) => ({
+      because: `${nameOfVoter(voter)}: ${fault}`,
+      remedy: `${remedy}, or use --to ${instance}`,
+    }));
+  if (lacksOf(voter).length > 0)
+    return instead(equipped, `it lacks ${lacksOf(voter).join(', ')}`, 'install that there');
+  if (!awaitsRestart(snapshot, voter)) return [];
+  return instead(
+    equipped.filter((other) => !awaitsRestart(snapshot, other)),
+    'a restart is pending there, for which the writes would have to move again',
+    'restart what agent status names there with agent restart',
+  );
 };
 
 interface Refused {
@@ -235,7 +244,7 @@ const named = (snapshot: SwitchoverSnapshot, target: string): Voter | Refused =>
         { because: `${nameOfVoter(voter)} is already the primary`, remedy: 'name another host with --to' },
       ],
     };
-  const reasons = [...objection(snapshot, voter), ...unequipped(snapshot, voter)];
+  const reasons = [...objection(snapshot, voter), ...secondBest(snapshot, voter)];
   return reasons.length === 0 ? voter : { reasons };
 };
 

@@ -40,6 +40,25 @@ const listOf = (changes: readonly Partial<Member>[], more: Partial<MemberList> =
 };
 const held = { lifecycle: 'leaving', held: true } as const;
 
+describe('a named host whose restart is pending', () => {
+  it.each([{ wants: ['mariadb.service'] }, { wants: [], scheduled: true }] as const)(
+    'is refused while another has none: %o',
+    (governor) => {
+      const pending = { status: { governor: { well: true, ...governor } } };
+      expect(decideSwitchover(switchoverInput({ target: 'i-2', told: { 'i-2': pending } }))).toMatchObject({
+        kind: 'refuse',
+        reasons: [
+          {
+            because: expect.stringContaining('a restart is pending'),
+            remedy: expect.stringContaining('--to i-3'),
+          },
+        ],
+      });
+      expect(targetOf({ target: 'i-2', told: { 'i-2': pending, 'i-3': pending } })).toBe('i-2');
+    },
+  );
+});
+
 describe('a host with a notice', () => {
   it.each<[string, SwitchoverCase, string]>([
     [
