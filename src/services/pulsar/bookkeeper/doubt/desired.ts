@@ -7,7 +7,7 @@ import type { DesiredStage, UnitWant, Want } from '../../../../model/want.ts';
 import { unitFile } from '../../../common/desired-files.ts';
 import { noteStage, runningUnit, sideStage } from '../../../common/desired-stage.ts';
 import { note, write } from '../../../common/desired-steps.ts';
-import { rootFile, waitFor } from '../../../common/wants.ts';
+import { evenPaused, rootFile, waitFor } from '../../../common/wants.ts';
 import { bookieReport } from '../../reports.ts';
 import { isDrained } from '../desired-drain.ts';
 import { toolCommand } from '../desired-files.ts';
@@ -185,8 +185,13 @@ export const doubtStages = (input: Input, facts: Facts, observed: Observed): rea
   if (damage === undefined) return [];
   const { doubt, searched } = damage;
   const written = doubt && doubtNote(service).write(doubt);
-  if (written !== undefined && !isNoted(facts.state, written))
-    return [noteStage(service, 'doubt', written, `its copies are in doubt: ${doubt?.because}`)];
+  if (written !== undefined && !isNoted(facts.state, written)) {
+    const name = `${service}/doubt`;
+    const because = `its copies are in doubt: ${doubt?.because}`;
+    // The signs pass, and a check in another process knows only what is on record.
+    const noting = evenPaused({ kind: 'do', step: note(name, written, because) });
+    return [sideStage({ service, name, timeoutMs: 10_000, because }, [noting])];
+  }
   const name = `${service}/verify`;
   const wants = mendingWants(name, input, facts, observed, damage);
   if (wants.length > 0)

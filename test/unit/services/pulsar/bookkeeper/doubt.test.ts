@@ -1,5 +1,6 @@
 /** A doubt about a bookie's copies is raised, kept on record, and ended only by the verification of a later process. */
 import { describe, expect, it } from 'vitest';
+import { mayWait } from '../../../../../src/engine/plan/pause.ts';
 import type { ServicePorts } from '../../../../../src/engine/profile/profile.ts';
 import type { LogSearch, Units } from '../../../../../src/host/units/port.ts';
 import { withNotes } from '../../../../../src/model/note.ts';
@@ -26,7 +27,7 @@ import { within } from '../../../../support/contract/limits.ts';
 import { instant } from '../../../../support/membership/build.ts';
 
 /** A host whose ledger disk had no byte left in its first pass. */
-const damaged = async () => {
+const damaged = async (isPaused = false) => {
   const files = new Map<string, string>();
   const ports = { files: { read: async (path: string) => files.get(path) }, units: {} } as ServicePorts;
   const now = { ms: 0, startedAt: 1, freeBytes: 0, state: emptyState, run: '', isOtherAway: false };
@@ -47,6 +48,7 @@ const damaged = async () => {
     const wants = doubtStages(...given).flatMap((stage) => stage.wants);
     for (const want of wants) {
       const step = want.kind === 'do' ? want.step : undefined;
+      if (isPaused && (step === undefined || mayWait(step))) continue;
       if (step?.kind === 'state.note') now.state = withNotes(now.state, step.notes);
       if (step?.kind === 'file.write') files.set(step.path, step.content.join(''));
       if (want.kind === 'absent') files.delete(want.path);
@@ -84,6 +86,12 @@ const damaged = async () => {
 };
 
 describe('a doubt', () => {
+  it('that arises while the agent is paused outlasts the full disk', async () => {
+    const { now, settle } = await damaged(true);
+    now.freeBytes = 50;
+    expect(await settle()).toMatchObject({ isInDoubt: true });
+  });
+
   it('waits for room and for the other bookies, then for a restart, then for the verifier', async () => {
     const { now, files, settle, restart, report } = await damaged();
     expect(await settle()).toMatchObject({ isInDoubt: true, restart: undefined, verifies: false });
