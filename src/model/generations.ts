@@ -136,7 +136,7 @@ export const pulsarDefaults = {
   },
   restartedBookies: {
     since: 1,
-    gives: 'systemd restarts a bookie that has exited with code 0.',
+    gives: "A bookie's unit has `Restart=always`. In an older cluster, the agent writes that into a drop-in.",
   },
   keptAcknowledgements: {
     since: 2,

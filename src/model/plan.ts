@@ -96,6 +96,8 @@ export interface StageResult {
   /** Since when (ms since the Unix epoch) and how long (ms) the stage has waited for one reason. Absent unless it waits. */
   readonly waitingSince?: number;
   readonly waitedMs?: number;
+  /** The wait is too young to be a problem. */
+  readonly inGrace?: true;
   /** The operator chose other stages for this run. */
   readonly leftOut?: true;
   readonly pending: readonly Skip[];

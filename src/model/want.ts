@@ -166,6 +166,8 @@ export interface WaitWant {
   readonly remedy?: string;
   /** The wait may end at this monotonic instant, ms. The next pass runs no later. */
   readonly due?: number;
+  /** The wait comes and goes on a busy host that is well. Status shows it only when it has lasted this long, ms. */
+  readonly graceMs?: number;
   /** The service is not needed here yet, or a restart elsewhere may end the wait. So it delays no other host's restart. */
   readonly idle?: true;
   /** Services that depend on this one go ahead, because the awaited event may need them. */

@@ -34,11 +34,13 @@ const stagesOf = (stages: readonly StageResult[]): HealthSummary['stages'] => {
   const required = causes.filter((stage) => stage.required);
   return [
     ...stages.filter(({ result }) => result === 'failed').map(({ name, result }) => ({ name, result })),
-    ...(isHeld && required.length === 0 ? causes : required).map(({ name, result, waitingFor }) => ({
-      name,
-      result,
-      waitsFor: waitingFor.join(', '),
-    })),
+    ...(isHeld && required.length === 0 ? causes : required)
+      .filter(({ inGrace }) => !inGrace)
+      .map(({ name, result, waitingFor }) => ({
+        name,
+        result,
+        waitsFor: waitingFor.join(', '),
+      })),
   ];
 };
 

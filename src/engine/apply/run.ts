@@ -206,6 +206,8 @@ const runAndRecord = async (
     leftOut === undefined ? await saveRecord(stage, plan, run, deps) : reportedEnd(leftOut, run.end);
   const now = deps.clock.now();
   const since = deps.state.now().stages[stage.name]?.at ?? now.wall;
+  const waitedMs = Math.max(0, now.wall - since);
+  const { graceMs = 0 } = stage.stop?.kind === 'wait' ? stage.stop : {};
   const result: StageResult = {
     name: stage.name,
     service: stage.service,
@@ -214,7 +216,9 @@ const runAndRecord = async (
     durationMs: now.mono - started,
     done: run.done,
     waitingFor: end.kind === 'waiting' ? end.for : [],
-    ...(end.kind === 'waiting' ? { waitingSince: since, waitedMs: Math.max(0, now.wall - since) } : {}),
+    ...(end.kind === 'waiting'
+      ? { waitingSince: since, waitedMs, ...(waitedMs < graceMs && { inGrace: true }) }
+      : {}),
     pending: stage.pending,
     ...(leftOut !== undefined && leftOut.lacks === undefined ? { leftOut: true } : {}),
   };

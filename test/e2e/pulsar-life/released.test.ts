@@ -92,6 +92,7 @@ step('the agents are upgraded one by one, and no server restarts', async () => {
   await untilChecked(host(1), {});
   await untilHealthy(host(1), {});
   expect(await processes()).toEqual(before);
+  await expect.poll(() => shownOf(host(1), 'hostkeel-bookkeeper', 'Restart'), patiently).toBe('always');
 });
 
 step('a blank host of the present release joins without TLS, and no message is lost', async () => {

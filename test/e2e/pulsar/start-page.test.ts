@@ -58,6 +58,7 @@ step('refuses a client without a token, and gives the proxy no key that signs', 
 step('changes a setting on the same hosts, and keeps the message', async () => {
   expect(await page.followTo('5.')).toContain('is in force on 3 of 3 hosts');
   expect(page.hosts().map(({ name }) => name)).toEqual(['host1', 'host2', 'host3']);
+  await host.writeFile('/root/orders.token', await host.run(['agent', 'token', 'orders', '--expires', '1h']));
   expect(await client(application, 'consume shop/orders/new -s all -p Earliest')).toContain('content:first');
 });
 

@@ -1,12 +1,16 @@
 /** The bookie's unit, and when it may be restarted. Pure. */
+import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
-import type { FileWant, UnitWant } from '../../../model/want.ts';
-import { runningUnit } from '../../common/desired-stage.ts';
+import type { DesiredStage, FileWant, UnitWant } from '../../../model/want.ts';
+import { textFile } from '../../common/desired-files.ts';
+import { runningUnit, sideStage } from '../../common/desired-stage.ts';
+import { hasPulsarDefault } from '../origin/given.ts';
 import { restartObstacle } from './copies/spare.ts';
 import type { LedgerView } from './copies/view.ts';
 import { holderOf, nameOfBookie } from './holders.ts';
-import type { BookieVolume } from './observed.ts';
+import type { BookieVolume, Observed } from './observed.ts';
+import type { BookkeeperOptions } from './options.ts';
 import { unitName } from './places.ts';
 import { isRegistered } from './registry.ts';
 
@@ -61,3 +65,16 @@ export const unitWant = (
   volumes: readonly BookieVolume[],
   files: readonly FileWant[],
 ): UnitWant => runningUnit(unitName, files, ruleOf(seen, id, volumes), 'the bookie');
+
+/** For an older cluster, whose unit says `on-failure`. A changed unit would restart the bookie, and systemd applies this to a running one. */
+export const restartStages = (
+  { service, options, config }: ProfileInput<BookkeeperOptions>,
+  unit: Observed['unit'],
+): readonly DesiredStage[] => {
+  const runs = lastKnown(unit)?.value.active === 'active';
+  if (!runs || hasPulsarDefault(options, 'restartedBookies') || config.foreground !== undefined) return [];
+  const path = `/etc/systemd/system/${unitName}.d/hostkeel-restart.conf`;
+  const because = 'a bookie whose session in ZooKeeper has expired exits with 0';
+  const dropIn = { ...textFile(path, '[Service]\nRestart=always\n', because), lasting: true } as const;
+  return [sideStage({ service, name: `${service}/restart`, timeoutMs: 60_000, because }, [dropIn])];
+};

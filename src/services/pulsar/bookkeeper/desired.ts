@@ -32,7 +32,7 @@ import { mountRefusal, mountStages } from './desired-mounts.ts';
 import { rackStages } from './desired-rack.ts';
 import { recoveryStages } from './desired-recovery.ts';
 import { baseSettings } from './desired-settings.ts';
-import { unitWant } from './desired-unit.ts';
+import { restartStages, unitWant } from './desired-unit.ts';
 import { doubtStages, restartWhenDamaged } from './doubt/desired.ts';
 import { holderWants, isHolding } from './holders.ts';
 import { keptStages } from './kept/desired.ts';
@@ -173,7 +173,7 @@ const withIdentity = (input: Input, facts: Facts, observed: Observed, at: Known)
   const runs = observed.unit.kind === 'known' && observed.unit.value.active === 'active';
   if (nodes === undefined) {
     const because = 'without ZooKeeper a bookie cannot start, and a running bookie takes no new ledgers';
-    const wait = untilReached(observed.zookeeper, because);
+    const wait = untilReached(observed.zookeeper, because, runs);
     return [...files, ...(runs ? [unitWant(seen, id, volumes, files)] : []), wait];
   }
   const registry = registryOf(nodes, id);
@@ -240,6 +240,7 @@ export const desired = (input: Input, facts: Facts, observed: Observed): readonl
   ...hungStages(hangIn(input, observed), facts),
   ...listensStages(input.service, facts.state, observed.unit, observed.listens, observed.state),
   ...servedStages(input.service, observed.unit, observed.canary),
+  ...restartStages(input, observed.unit),
   ...doubtStages(input, facts, observed),
   ...recoveryStages(input, facts, observed),
   ...rootHoldStages(input, facts, observed),

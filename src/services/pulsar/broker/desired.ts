@@ -194,7 +194,7 @@ const wantsOf = (input: Input, facts: Facts, observed: Observed): readonly Want[
   if (metadata === undefined) {
     const because =
       'without ZooKeeper a broker cannot start, and a running broker serves only the topics it has loaded';
-    return [...base, untilReached(observed.zookeeper, because)];
+    return [...base, untilReached(observed.zookeeper, because, runs)];
   }
   const before = beforeStart(input, facts, self, servers, metadata);
   if (before.length > 0) return [...base, ...before];

@@ -27,13 +27,19 @@ export const evaluateZookeeper = ({ nodes, problems, lost }: Reached): CheckVerd
     : say('degraded', `${problems.length} not serving`, because);
 };
 
-/** `because`: what the service cannot do without ZooKeeper. A pass gives the servers little time, so silence proves nothing. */
-export const untilReached = ({ problems, lost }: Reached, because: string): WaitWant =>
+/**
+ * `because`: what the service cannot do without ZooKeeper. A pass gives the servers little time, so silence proves nothing. While the
+ * service `runs`, its check, which waits longer, says whether ZooKeeper is in trouble.
+ */
+export const untilReached = ({ problems, lost }: Reached, because: string, runs: boolean): WaitWant =>
   lost === true
     ? waitFor('barrier', 'a ZooKeeper server serves', problems, because)
-    : waitFor(
-        'barrier',
-        'ZooKeeper answers this host in time',
-        problems,
-        'its servers may be serving, and only be slow',
-      );
+    : {
+        ...waitFor(
+          'barrier',
+          'ZooKeeper answers this host in time',
+          problems,
+          'its servers may be serving, and only be slow',
+        ),
+        ...(runs && { graceMs: 60_000 }),
+      };

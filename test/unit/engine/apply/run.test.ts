@@ -1,5 +1,6 @@
 /** Stages by dependency, results with reasons, and what is remembered. */
 import { beforeEach, describe, expect, it } from 'vitest';
+import { aboutOf } from '../../../../src/daemon/status/health-summary.ts';
 import type { DesiredStage, Want } from '../../../../src/model/want.ts';
 import { EngineHost } from '../../../support/engine/host.ts';
 import { file, service, stage } from '../../../support/engine/wants.ts';
@@ -132,6 +133,22 @@ describe('a result', () => {
     expect([since[1], since[2] === since[1]]).toEqual([since[0], false]);
     const [ended] = (await host.pass([fine('a')])).stages;
     expect([ended?.waitingSince, ended?.waitedMs]).toEqual([undefined, undefined]);
+  });
+
+  it('of a wait with a grace reaches the status only when it has lasted that long', async () => {
+    const shown = async () => {
+      const outcome = await host.pass([stage('a', [{ ...wait, graceMs: 60_000 }])]);
+      const now = host.clock.now();
+      const board = {
+        latest: { at: now, durationMs: 0, outcome, verdicts: [] },
+        isFailing: false,
+        refused: undefined,
+      };
+      return aboutOf({ hostname: 'a', board, now, lease: undefined, switchesTo: undefined }).stages;
+    };
+    expect(await shown()).toEqual([]);
+    host.clock.advance(61_000);
+    expect(await shown()).toMatchObject([{ name: 'a', result: 'waiting' }]);
   });
 
   it('of an unmet prerequisite has its list and no backoff', async () => {

@@ -192,6 +192,25 @@ describe('a running bookie', () => {
   it('does not say that no ZooKeeper server serves when they are only slow', () => {
     const slow = by.observed({ zookeeper: { problems: ['10.0.0.1:2181: its process does not answer'] } });
     expect(words(slow).at(-1)).toBe('wait barrier: ZooKeeper answers this host in time');
+    expect(wantsOf(slow).at(-1)).toMatchObject({ graceMs: 60_000 });
+    expect(wantsOf({ ...slow, ...down }).at(-1)).not.toHaveProperty('graceMs');
+  });
+
+  it('of an older cluster gets Restart=always from a drop-in, which restarts nothing', () => {
+    const dropIn = '/etc/systemd/system/hostkeel-bookkeeper.service.d/hostkeel-restart.conf';
+    const wantsAt = (defaults: number) => {
+      const input = by.input();
+      const given = { ...input, options: { ...input.options, defaults } };
+      return bookkeeperProfile.desired(given, zookeeper.facts(), by.observed()).flatMap(({ wants }) => wants);
+    };
+    expect(wantsAt(0)).toContainEqual(
+      expect.objectContaining({
+        path: dropIn,
+        content: [expect.stringContaining('[Service]\nRestart=always\n')],
+      }),
+    );
+    expect(wantsAt(0).flatMap((want) => (want.kind === 'unit' ? want.reads : []))).not.toContain(dropIn);
+    expect(wantsAt(1)).not.toContainEqual(expect.objectContaining({ path: dropIn }));
   });
 
   it('is left running without ZooKeeper, and is not restarted then', () => {
