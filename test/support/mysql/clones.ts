@@ -22,7 +22,8 @@ import {
 export const patiently = { timeout: 400_000, interval: 2_000 };
 export const place = { of: 'shop', from: 's3://backups/production' };
 export const task = '/etc/hostkeel/mask.sql';
-export const mask = "USE shop;\nBEGIN; UPDATE people SET email = CONCAT(id, '@example.com')";
+export const mask =
+  "USE shop;\nBEGIN; UPDATE contacts SET email = ''; UPDATE people SET email = CONCAT(id, '@example.com')";
 export const options = {
   settings: { event_scheduler: 'ON' },
   users: { app: { database: 'shop' } },
@@ -125,6 +126,11 @@ export const singleClones = (server: ServerName, size: number) => {
       INSERT INTO people (email) SELECT CONCAT('${personal}-', a.d, b.d, c.d) FROM ${digits} a, ${digits} b, ${digits} c;
       CREATE USER analyst IDENTIFIED BY 'analyst-of-origin'; GRANT SELECT ON shop.* TO analyst;
       CREATE TABLE remote (id INT PRIMARY KEY) ENGINE=FEDERATED CONNECTION='mysql://analyst:analyst-of-origin@${origin.address}/shop/people'`,
+    );
+    const history = server === 'mariadb' ? 'WITH SYSTEM VERSIONING' : '';
+    await sql(
+      origin,
+      `USE shop; CREATE TABLE contacts (id INT PRIMARY KEY, email VARCHAR(99)) ${history}; INSERT INTO contacts SELECT * FROM people`,
     );
     const add = () =>
       sql(

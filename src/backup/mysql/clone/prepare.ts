@@ -100,12 +100,14 @@ const runTask = async (
     const name = qualified(table);
     if (before.get(name) === table['more']) continue;
     doing(`rewriting ${name}, which ${task.path} has changed`);
-    if (table['kind'] === 'SYSTEM VERSIONED') await ask(`DELETE HISTORY FROM ${name}`);
+    const isVersioned = table['kind'] === 'SYSTEM VERSIONED';
+    if (isVersioned) await ask(`DELETE HISTORY FROM ${name}`);
     if (dialect === 'mariadb')
       await ask(
         `DELETE FROM mysql.column_stats WHERE db_name = ${quote(table['db'])} AND table_name = ${quote(table['name'])}`,
       );
-    const failure = (await ask(`OPTIMIZE TABLE ${name}`)).find((row) =>
+    const allowing = isVersioned ? ['SET SESSION system_versioning_alter_history = KEEP'] : [];
+    const failure = (await ask(...allowing, `OPTIMIZE TABLE ${name}`)).find((row) =>
       /^error$/i.test(String(row['Msg_type'])),
     );
     if (failure !== undefined)
