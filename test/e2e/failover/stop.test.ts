@@ -1,8 +1,9 @@
-/** systemd restarts a primary whose commits wait for replicas. */
+/** systemd stops a server that is starting, and restarts a primary whose commits wait for replicas. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Cluster } from '../../../lab/cluster/cluster.ts';
 import { sql, until } from '../../../lab/cluster/look.ts';
 import { primaryHostOf, settledCluster } from '../../../lab/cluster/standing.ts';
+import { patiently, rolesOf } from '../../support/postgresql/cluster.ts';
 
 let cluster: Cluster;
 
@@ -11,6 +12,30 @@ beforeAll(async () => {
 }, 900_000);
 
 afterAll(() => cluster?.down(), 120_000);
+
+it('kills a server that hangs after a stop during its start, and the agent starts it again', async () => {
+  const [, replica] = await rolesOf(cluster.hosts);
+  const dropIn = '/run/systemd/system/mariadb.service.d/zzz-hang.conf';
+  // The start does not end, and the signal has no effect.
+  await replica.writeFile(dropIn, '[Service]\nExecStartPost=/bin/sleep infinity\nKillSignal=SIGWINCH\n');
+  await replica.run([
+    'sh',
+    '-ec',
+    'systemctl stop hostkeel mariadb; systemctl daemon-reload; systemctl start --no-block mariadb',
+  ]);
+  const state = async () => (await replica.run(['systemctl', 'show', '-P', 'SubState', 'mariadb'])).trim();
+  await expect.poll(state, patiently).toBe('start-post');
+  await replica.run(['systemctl', 'stop', 'mariadb'], { timeoutMs: 120_000 });
+  expect(await replica.journal()).toContain(
+    'mariadb.service was stopped during its start, and has stood still',
+  );
+  await replica.run([
+    'sh',
+    '-ec',
+    `rm ${dropIn}; systemctl daemon-reload; systemctl start --no-block hostkeel`,
+  ]);
+  await rolesOf(cluster.hosts);
+}, 400_000);
 
 it('fences the primary before it stops and gives no OK; a server also stops without its agent', async () => {
   const primary = await primaryHostOf(cluster.hosts);

@@ -13,12 +13,14 @@ import { leaveBeforeStop } from '../../common/replication/planned-stop.ts';
 import { directoryWant, rootFile } from '../../common/wants.ts';
 import type { Dialect } from '../dialect/dialect.ts';
 import { recoveryVariable, restartLines, restartScript } from '../rejoin/restart-script.ts';
+import { startWatchLine, startWatchScript } from './start-watch.ts';
 
 /** Servers read the my.cnf of this directory after those of the system. */
 const home = '/etc/mysql/hostkeel';
 /** The init file, which the server runs before it accepts connections. */
 const sqlFile = `${home}/boot.sql`;
 const guardFile = `${home}/boot.sh`;
+const startWatchFile = `${home}/watch-start.sh`;
 const restartFile = `${home}/restart.sh`;
 /** A home directory without option files. */
 const noHome = '/nonexistent';
@@ -77,7 +79,8 @@ ExecStart=
 ExecStart=${binary} $MYSQLD_OPTS $${recoveryVariable} ${closed.options.join(' ')} --init-file=${sqlFile}
 ${restartLines(restartFile)}# It does not boot without either. A later drop-in that resets ExecStart= leaves this line in force.
 ExecStartPre=+/bin/sh ${guardFile} %n
-# At SIGTERM it confirms commits that wait for a replica, so it is closed first. Ignored if the agent is gone.
+# A server that hangs after a stop during its start is killed.
+${startWatchLine(startWatchFile)}# At SIGTERM it confirms commits that wait for a replica, so it is closed first. Ignored if the agent is gone.
 ExecStop=-+/usr/bin/agent close-before-stop
 ${leaveBeforeStop}`;
 
@@ -117,6 +120,7 @@ export const bootWants = (dialect: Dialect, serviceLines = ''): readonly Want[] 
     file(lastFile, lastText(dialect)),
     file(guardFile, guardText),
     file(restartFile, restartScript),
+    file(startWatchFile, startWatchScript),
     ...(dropIns === dirname(dialect.unitPath) ? [] : [folder(dropIns)]),
     ...(dialect.name === 'mariadb' ? [file(`${dropIns}/00-hostkeel.conf`, withoutStartScripts)] : []),
     file(`${dropIns}/${bootDropIn}`, `${unitText(dialect)}${serviceLines}`),

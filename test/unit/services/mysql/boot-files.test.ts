@@ -60,6 +60,7 @@ describe('the boot files', () => {
         '/etc/mysql/hostkeel/my.cnf',
         '/etc/mysql/hostkeel/boot.sh',
         '/etc/mysql/hostkeel/restart.sh',
+        '/etc/mysql/hostkeel/watch-start.sh',
         ...(dialect === 'mariadb' ? ['/etc/systemd/system/mariadb.service.d/00-hostkeel.conf'] : []),
         `/etc/systemd/system/${dialect}.service.d/zz-hostkeel.conf`,
       ]);
@@ -72,7 +73,7 @@ describe('the boot files', () => {
         wantsOf(dialect, ...given).filter(
           (want) => want.kind === 'file' && want.because.startsWith('the server must always start read-only'),
         );
-      expect(boot(true, {})).toHaveLength(dialect === 'mariadb' ? 6 : 5);
+      expect(boot(true, {})).toHaveLength(dialect === 'mariadb' ? 7 : 6);
       expect(boot(false, more)).toEqual(boot(true, {}));
     }
   });

@@ -102,6 +102,7 @@ describe('a start', () => {
       expect(linesOf('ExecStartPre', 'zz-hostkeel.conf', dialect)).toEqual([
         '-+/bin/sh /etc/mysql/hostkeel/restart.sh before',
         '+/bin/sh /etc/mysql/hostkeel/boot.sh %n',
+        expect.stringContaining('/etc/mysql/hostkeel/watch-start.sh %n'),
       ]);
     },
   );

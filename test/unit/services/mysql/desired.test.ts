@@ -30,6 +30,7 @@ describe('the stage of a server', () => {
       'file /etc/mysql/hostkeel/my.cnf',
       'file /etc/mysql/hostkeel/boot.sh',
       'file /etc/mysql/hostkeel/restart.sh',
+      'file /etc/mysql/hostkeel/watch-start.sh',
       'file /etc/systemd/system/mariadb.service.d/00-hostkeel.conf',
       'file /etc/systemd/system/mariadb.service.d/zz-hostkeel.conf',
       'package mariadb-server or MariaDB-server or mariadb1011-server',
