@@ -25,7 +25,8 @@ export const task = '/etc/hostkeel/mask.sql';
 export const mask =
   "USE shop;\nBEGIN; UPDATE contacts SET email = ''; UPDATE people SET email = CONCAT(id, '@example.com')";
 export const options = {
-  settings: { event_scheduler: 'ON' },
+  // With another size than the origin's, the clone's server would make its redo log anew by itself.
+  settings: { event_scheduler: 'ON', loose_innodb_log_file_size: '64M' },
   users: { app: { database: 'shop' } },
   databases: { shop: {} },
 };
@@ -144,6 +145,8 @@ export const singleClones = (server: ServerName, size: number) => {
       'CREATE EVENT shop.tick ON SCHEDULE EVERY 1 SECOND DO INSERT INTO shop.ticks VALUES (UTC_TIMESTAMP(6))',
     );
     await add();
+    await sql(origin, `INSERT INTO shop.people (email) VALUES ('${personal}-logged')`);
+    if (server === 'mariadb') await sql(origin, 'ANALYZE TABLE shop.people PERSISTENT FOR ALL');
     world.early = await orders(origin);
     // Until the agent has noted that the event is meant to run.
     await vi.waitFor(

@@ -4,7 +4,8 @@
  */
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { rm } from '../../../host/files/guarded.ts';
+import { ignoreMissing } from '../../../host/files/errors.ts';
+import { readdir, rm, stat } from '../../../host/files/guarded.ts';
 import { runChild } from '../../../host/processes/child.ts';
 import type { Sql } from '../../../host/sql/port.ts';
 import { again, poll } from '../../../lib/poll.ts';
@@ -36,8 +37,13 @@ export interface Preparing {
 /** The longest that a timer takes. The rebuild of a large table has no limit of its own. */
 const statementMs = 2 ** 31 - 1;
 
-const start = (directory: string, { dialect, poolBytes, sql, signal }: Preparing): Promise<OwnServer> => {
+const start = (
+  directory: string,
+  { dialect, poolBytes, sql, signal }: Preparing,
+  ...more: readonly string[]
+): Promise<OwnServer> => {
   const settings = [
+    ...more,
     `--innodb-buffer-pool-size=${poolBytes}`,
     // InnoDB forgets when a table was changed once that leaves this cache.
     '--table-definition-cache=500000',
@@ -117,6 +123,33 @@ const runTask = async (
         'fix the cause; the agent tries again',
       );
   }
+  // Its histograms quote values.
+  if (dialect === 'mariadb') await ask('OPTIMIZE TABLE mysql.column_stats');
+};
+
+/**
+ * The redo logs have the former values too, and after a clean shutdown nothing needs them. MySQL and Aria make theirs anew if they are
+ * missing. MariaDB's InnoDB does so only for another size.
+ */
+const renewRedo = async (directory: string, preparing: Preparing): Promise<void> => {
+  const { dialect, sql, signal } = preparing;
+  const remove = async (folder: string, pattern: RegExp): Promise<void> => {
+    for (const name of (await readdir(folder).catch(ignoreMissing)) ?? [])
+      if (pattern.test(name)) await rm(join(folder, name));
+  };
+  if (dialect === 'mysql') {
+    await remove(join(directory, '#innodb_redo'), /^#ib_redo/);
+    return remove(directory, /^ib_logfile\d+$/);
+  }
+  await remove(directory, /^aria_log\.\d+$/);
+  const { size } = await stat(join(directory, 'ib_logfile0'));
+  const server = await start(directory, preparing, `--innodb-log-file-size=${size + 2 ** 20}`);
+  try {
+    await sql.query({ socket: server.socket }, [['SHUTDOWN']], { signal, deadlineMs: statementMs });
+    await endOf(server);
+  } finally {
+    await server.stop();
+  }
 };
 
 const recordStatements = (record: CloneRecord): readonly string[] => [
@@ -155,4 +188,5 @@ export const prepareClone = async (directory: string, preparing: Preparing): Pro
   } finally {
     await server.stop();
   }
+  if (task !== undefined) await renewRedo(directory, preparing);
 };
