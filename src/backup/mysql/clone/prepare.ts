@@ -2,10 +2,11 @@
  * Turns restored data into a clone, on a private server without network and without a binary log. The agent moves the data into place
  * only afterwards, so no client, replica or backup sees it before.
  */
+import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ignoreMissing } from '../../../host/files/errors.ts';
-import { readdir, rm, stat } from '../../../host/files/guarded.ts';
+import { rm, stat } from '../../../host/files/guarded.ts';
 import { runChild } from '../../../host/processes/child.ts';
 import type { Sql } from '../../../host/sql/port.ts';
 import { again, poll } from '../../../lib/poll.ts';
