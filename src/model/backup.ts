@@ -125,8 +125,9 @@ export const splitBucket = (
 /** `s3://bucket/prefix` or an absolute path; undefined for any other text. */
 export const parseTarget = (text: string): BackupTarget | undefined => {
   const found = splitBucket(text);
-  if (found === undefined)
-    return /^\/[^\0]*[^\0/]$/.test(text) ? { kind: 'directory', path: text } : undefined;
+  // A shell's completion adds a final slash.
+  const path = text.replace(/\/$/, '');
+  if (found === undefined) return /^\/[^\0]*[^\0/]$/.test(path) ? { kind: 'directory', path } : undefined;
   const isBucket = /^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/.test(found.bucket);
   return isBucket && /^[\w!.'()=+/-]*$/.test(found.prefix) ? { kind: 's3', ...found } : undefined;
 };

@@ -42,6 +42,8 @@ export interface RootRequest {
   readonly newConfiguration: boolean;
   /** Clients may go without a host that has no substitute. */
   readonly downtime: boolean;
+  /** The cluster may be degraded by something that leaves it all its servers. */
+  readonly degraded: boolean;
   /** The cluster's state does not count, as for the way back from a bad image. */
   readonly forced: boolean;
 }

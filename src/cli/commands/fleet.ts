@@ -72,7 +72,7 @@ const actions: { readonly [verb: string]: Action } = {
   image: {
     summary: 'give the hosts of a group a new image one at a time, and keep their data',
     usage: '--group NAME [--to IMAGE] [--dry-run] [--timeout 10m] [--discard SERVICE]… [--downtime]',
-    options: 'group to dry-run timeout interval discard downtime new-configuration delivery-timeout',
+    options: 'group to dry-run timeout interval discard downtime despite new-configuration delivery-timeout',
     load: async () => (await import('./fleet/image.ts')).run,
   },
 };
@@ -112,6 +112,7 @@ const options: readonly OptionSpec[] = [
     'SERVICE',
     'with image: give up the data that this described service has on root volumes',
   ),
+  repeated('despite', 'CHECK', 'with image: go on although this check is degraded, such as mysql/tables'),
   flag('downtime', 'with image: also reboot a host that clients cannot do without'),
   flag(
     'new-configuration',

@@ -6,7 +6,8 @@ import { commandHelp, overview } from '../help.ts';
 export const command: Command = {
   usage: ['[COMMAND]'],
   options: [],
-  maxArgs: 1,
+  // An action, as in `agent help fleet image`, is described with its command.
+  maxArgs: 2,
   run: async (ctx) => {
     const { table } = ctx;
     const [verb] = ctx.args;

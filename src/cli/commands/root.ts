@@ -43,7 +43,10 @@ const tagsOf = async (ctx: CommandContext) => {
 };
 
 export const command: Command = {
-  usage: ['check|prepare [--discard SERVICE]… [--new-configuration] [--downtime] [--force]', 'cancel'],
+  usage: [
+    'check|prepare [--discard SERVICE]… [--new-configuration] [--downtime] [--degraded] [--force]',
+    'cancel',
+  ],
   about:
     'agent fleet image runs these on each host. You need them only to replace a root volume with another tool.\n' +
     'A host that still has its root volume 30 minutes after "prepare" cancels by itself.\n\n' +
@@ -57,6 +60,7 @@ export const command: Command = {
     repeated('discard', 'SERVICE', 'give up the data that this described service has on the root volume'),
     flag('new-configuration', 'give up the edits of the configuration that were made on this host'),
     flag('downtime', 'accept that clients cannot do without this host'),
+    flag('degraded', 'accept a degraded cluster, if it can fail over and all its replicas stream'),
     flag('force', 'do not ask whether the cluster can spare this host, and do not wait for its backup'),
   ],
   reach: ({ args }) => ({ effect: args[0] === 'check' ? 'looks' : 'changes', on: 'host' }),
@@ -64,7 +68,7 @@ export const command: Command = {
     const [action = ''] = ctx.args;
     const query = new URLSearchParams([
       ...optionList(ctx.options, 'discard').map((name): [string, string] => ['discard', name]),
-      ...['new-configuration', 'downtime', 'force']
+      ...['new-configuration', 'downtime', 'degraded', 'force']
         .filter((name) => optionFlag(ctx.options, name))
         .map((name): [string, string] => [name, 'yes']),
     ]);

@@ -116,6 +116,7 @@ const rootRoutes = (control: RootControl): Routes => {
           discards: query.getAll('discard'),
           newConfiguration: query.has('new-configuration'),
           downtime: query.has('downtime'),
+          degraded: query.has('degraded'),
           forced: query.has('force'),
         }),
       );

@@ -148,8 +148,8 @@ export const backupObstacle = (
 };
 
 /** Why the cluster cannot spare this host now. */
-export const clusterObstacle = (overview: Overview): RootObstacle | undefined => {
-  const { members, outcome, sentence, survives, writerless, alone, problems, at } = overview;
+export const clusterObstacle = (overview: Overview, mayBeDegraded = false): RootObstacle | undefined => {
+  const { members, outcome, sentence, survives, failsOver, writerless, alone, problems, at } = overview;
   const others = members.filter(({ self }) => !self);
   const [problem] = problems;
   const needed = (because: string): RootObstacle => ({
@@ -159,8 +159,11 @@ export const clusterObstacle = (overview: Overview): RootObstacle | undefined =>
   });
   const going = others.find(({ notice }) => isDue(notice, at));
   if (going?.notice !== undefined) return needed(`${going.name} ${noticeText(going.notice)}`);
-  if (outcome !== 'pass' || (writerless && survives === undefined))
-    return needed(problem?.because ?? sentence);
+  const isWhole =
+    (survives || failsOver || others.length === 0) &&
+    members.every(({ primary, streams }) => writerless || primary || streams);
+  const isWell = outcome === 'pass' || (outcome === 'degraded' && mayBeDegraded && isWhole);
+  if (!isWell || (writerless && survives === undefined)) return needed(problem?.because ?? sentence);
   if (alone || others.length === 0 || (writerless && !survives))
     return {
       kind: 'downtime',

@@ -62,7 +62,7 @@ export class RootReplacement {
       request,
     );
     if (request.forced || this.#isPrepared()) return this.#report(losses);
-    const others = [clusterObstacle(await overview()), backupObstacle(services, isLocked)]
+    const others = [clusterObstacle(await overview(), request.degraded), backupObstacle(services, isLocked)]
       .filter((one) => one !== undefined)
       .filter(({ kind }) => kind !== 'downtime' || !request.downtime);
     return this.#report([...losses, ...others]);

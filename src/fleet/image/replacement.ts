@@ -19,6 +19,8 @@ export interface RollContext {
   readonly pauseMs: number;
   /** For `agent root`. */
   readonly hostOptions: readonly string[];
+  /** Checks that may be degraded, as `service/check`. */
+  readonly accepted: readonly string[];
   /** A host may return with another configuration than it had. */
   readonly acceptsConfiguration: boolean;
   /** The command line that goes on with this roll, or with one to that image. */
@@ -37,8 +39,9 @@ export const waitFor = async (
   level: Level,
   more: Partial<FleetWaitRequest> = {},
 ): Promise<Waited> => {
-  const { fleet, timeoutMs, pauseMs } = context;
+  const { fleet, timeoutMs, pauseMs, accepted } = context;
   const request = {
+    accepted,
     selection: parseSelection(words),
     level,
     expect: new Map(),

@@ -7,7 +7,7 @@ import { shellWord } from '../../lib/shell.ts';
 import { OperatorError } from '../../model/errors.ts';
 import { type Host, needHosts, parseSelection } from '../hosts.ts';
 import type { Group, Image, Root } from '../port.ts';
-import type { HostReadiness } from '../readiness/levels.ts';
+import { type HostReadiness, lacksAt } from '../readiness/levels.ts';
 import { rest } from '../remote/dispatch.ts';
 import { nextStep } from '../rolling.ts';
 import { askRoot, onHost } from './host-calls.ts';
@@ -107,9 +107,13 @@ const passGate = async (context: RollContext): Promise<readonly HostReadiness[]>
     ...standings.flatMap(({ host, pause }) => (pause === undefined ? [] : [`${host.label} is ${pause}`])),
   ];
   const gate = await waitFor(context, [`asg=${group.name}`], 'healthy', { holds });
-  const remedy = `follow the remedies of agent status --group ${shellWord(group.name)}, and then: ${context.again()}`;
-  if (gate.outcome !== 'ready') throw new Stop('held', lacksOf(gate, 'healthy', remedy));
-  return gate.standings;
+  if (gate.outcome === 'ready') return gate.standings;
+  const lacks = gate.standings.flatMap((one) => lacksAt(one, 'healthy'));
+  const checks = new Set(lacks.map(({ degraded }) => degraded));
+  const accepting = [...checks].map((check) => ` --despite ${check}`).join('');
+  const otherwise = checks.size === 0 || checks.has(undefined) ? '' : `; or accept that with${accepting}`;
+  const remedy = `follow the remedies of agent status --group ${shellWord(group.name)}, and then: ${context.again()}${otherwise}`;
+  throw new Stop('held', lacksOf(gate, 'healthy', remedy));
 };
 
 /** A host that joins or leaves changes who can be spared. */
@@ -205,6 +209,10 @@ export const rollImage = async (context: RollContext, request: ImageRequest): Pr
       if (to !== turn.to && !isWayBack && others.length > 0) await checkHosts(context, image, others);
       await resumeTurn(context, turn, to);
     }
+    if (turn !== undefined && request.isDryRun)
+      throw new Stop('held', [
+        { host: turn.host, because: 'an earlier run has not finished its turn', remedy: context.again() },
+      ]);
     const hosts = await left();
     if (hosts.length === 0) return 'done';
     refuse([...objections, ...groupObjections(group)]);

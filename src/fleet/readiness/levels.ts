@@ -17,6 +17,8 @@ export interface Lack {
   readonly what: string;
   /** Waiting will not fix it. */
   readonly isFinal?: boolean;
+  /** `service/check`, if that check is only degraded. */
+  readonly degraded?: string;
 }
 
 export interface HostReadiness {
@@ -42,6 +44,12 @@ export interface HostReadiness {
 export const lacksAt = ({ lacks }: HostReadiness, level: Level): readonly Lack[] =>
   lacks.filter((lack) => levels.indexOf(lack.level) <= levels.indexOf(level));
 
+/** `accepted`: checks that may be degraded. */
+export const despite = (accepted: readonly string[], readiness: HostReadiness): HostReadiness => ({
+  ...readiness,
+  lacks: readiness.lacks.filter(({ degraded = '' }) => !accepted.includes(degraded)),
+});
+
 /** The highest level that it has of those up to `level`. */
 export const reached = (readiness: HostReadiness, level: Level): Level | undefined => {
   const [first] = lacksAt(readiness, level);
@@ -59,6 +67,7 @@ const checkLacks = (command: string, answer: Answer | undefined, without: Level)
     .map(({ service, check, level, outcome, because }) => ({
       level: level === 'process' ? 'active' : 'healthy',
       what: brief(`${outcome} ${service}/${check}: ${because}`),
+      ...(outcome === 'degraded' && level !== 'process' && { degraded: `${service}/${check}` }),
     }));
 };
 

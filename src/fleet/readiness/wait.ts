@@ -4,7 +4,7 @@ import { describeSelection, findHosts, type Host, type Selection, unreachable } 
 import type { Fleet } from '../port.ts';
 import { lostBy, rest } from '../remote/dispatch.ts';
 import { safe } from '../text.ts';
-import { type HostReadiness, hostReadinessOf, type Level, lacksAt, unasked } from './levels.ts';
+import { despite, type HostReadiness, hostReadinessOf, type Level, lacksAt, unasked } from './levels.ts';
 import { type Probe, probe } from './probe.ts';
 
 export interface FleetWaitRequest {
@@ -16,6 +16,8 @@ export interface FleetWaitRequest {
   readonly timeoutMs: number;
   /** The first pause between two rounds. It grows to six times as much. */
   readonly pauseMs: number;
+  /** Checks that may be degraded, as `service/check`. */
+  readonly accepted?: readonly string[];
   /** Further reasons to go on waiting, when all hosts have their level. */
   readonly holds?: (standings: readonly HostReadiness[]) => readonly string[];
 }
@@ -35,7 +37,7 @@ export interface Waited extends Round {
 const probeReadiness = async (
   fleet: Fleet,
   hosts: readonly Host[],
-  { level, units }: FleetWaitRequest,
+  { level, units, accepted = [] }: FleetWaitRequest,
 ): Promise<readonly HostReadiness[]> => {
   const down = await unreachable(
     fleet.cloud,
@@ -57,7 +59,7 @@ const probeReadiness = async (
     hosts.filter(({ id }) => !evaluated.has(id)),
     { questions, units },
     (host, answers) => {
-      if (!('kind' in answers)) standings.push(hostReadinessOf(host, answers, units));
+      if (!('kind' in answers)) standings.push(despite(accepted, hostReadinessOf(host, answers, units)));
       else if (answers.kind !== 'cancelled')
         standings.push(unasked(host, { level: 'active', what: `the probe failed: ${answers.because}` }));
     },

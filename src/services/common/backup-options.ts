@@ -60,8 +60,8 @@ export const archiveInterval = (value: string): number | undefined => {
   return ms < 60_000 || ms > hour ? undefined : ms;
 };
 
-export const plainPath = (value: string): string | undefined =>
-  /^\/[\w.@/-]*[\w.@-]$/.test(value) ? value : undefined;
+/** A shell's completion adds a final slash. */
+export const plainPath = (value: string): string | undefined => /^(\/[\w.@/-]*[\w.@-])\/?$/.exec(value)?.[1];
 
 export const scratchPlace = (value: string): string | undefined =>
   value === dataVolume ? value : plainPath(value);

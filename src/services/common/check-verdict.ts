@@ -32,6 +32,8 @@ export const unitStateVerdict = (
   const found = `${active} (${sub})`;
   if (active === 'active') return say('pass', found, `${manager} says so`);
   const changing = active === 'activating' || active === 'reloading';
+  if (active === 'inactive' && result === 'success')
+    return say('fail', found, 'it was stopped, or has not been started');
   return say(changing ? 'degraded' : 'fail', found, `${manager}'s result is ${result}`);
 };
 

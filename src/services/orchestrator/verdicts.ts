@@ -57,7 +57,12 @@ const checkUnit = (unit: Observed['unit']): Evaluated =>
       if (u.active === 'active') return say('pass', found, `running, restarted ${u.restarts} times`);
       if (u.active === 'activating' || u.active === 'reloading')
         return say('degraded', found, 'still starting or reloading');
-      return say('fail', found, `last result: ${u.result}`);
+      const isStopped = u.active === 'inactive' && u.result === 'success';
+      return say(
+        'fail',
+        found,
+        isStopped ? 'it was stopped, or has not been started' : `last result: ${u.result}`,
+      );
     },
   );
 

@@ -27,7 +27,7 @@ it('kills a server that hangs after a stop during its start, and the agent start
   await expect.poll(state, patiently).toBe('start-post');
   await replica.run(['systemctl', 'stop', 'mariadb'], { timeoutMs: 120_000 });
   expect(await replica.journal()).toContain(
-    'mariadb.service was stopped during its start, and has stood still',
+    'mariadb.service was stopped during its start, and has not ended',
   );
   await replica.run([
     'sh',

@@ -80,13 +80,24 @@ export const run = async (ctx: CommandContext): Promise<Exit> => {
   if (to !== undefined && !/^ami-[0-9a-f]{8,17}$/.test(to))
     throw fleetUsageError(`--to "${to}": expected the id of an image, such as ami-0123456789abcdef0`);
   for (const name of optionList(ctx.options, 'discard')) unitName(name, '--discard');
+  const accepted = optionList(ctx.options, 'despite');
+  const odd = accepted.find((name) => !/^[\w.-]+\/[\w.-]+$/.test(name));
+  if (odd !== undefined)
+    throw fleetUsageError(`--despite "${odd}": expected a service and its check, such as mysql/tables`);
   const limits = {
     timeoutMs: durationOf(ctx, 'timeout', '10m'),
     pauseMs: durationOf(ctx, 'interval', '2s', 100),
   };
   const fleet = await openFleet(ctx);
   const screen = new Screen(ctx);
-  const repeated = givenWords(ctx, ['profile', 'region', 'discard', 'downtime', 'new-configuration']);
+  const repeated = givenWords(ctx, [
+    'profile',
+    'region',
+    'discard',
+    'downtime',
+    'new-configuration',
+    'despite',
+  ]);
   const began = performance.now();
   const rolled = await rollImage(
     {
@@ -94,7 +105,11 @@ export const run = async (ctx: CommandContext): Promise<Exit> => {
       fleet,
       roots: await fleet.cloud.roots(),
       group,
-      hostOptions: givenWords(ctx, ['discard', 'downtime', 'new-configuration']),
+      accepted,
+      hostOptions: [
+        ...givenWords(ctx, ['discard', 'downtime', 'new-configuration']),
+        ...(accepted.length > 0 ? ['--degraded'] : []),
+      ],
       acceptsConfiguration: optionFlag(ctx.options, 'new-configuration'),
       again: (image = to) =>
         ['agent', 'fleet', 'image', '--group', group, ...(image ? ['--to', image] : []), ...repeated]

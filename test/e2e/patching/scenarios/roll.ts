@@ -18,6 +18,7 @@ import { agent, untilAnswered, untilConverged } from '../../../../lab/cluster/lo
 import { attachDataVolumes, imageIdOf, registerImage } from '../../../../lab/cluster/new-images.ts';
 import { asOperator } from '../../../../lab/cluster/operator.ts';
 import { topEpoch } from '../../../../lab/cluster/record.ts';
+import { write } from '../../../../lab/cluster/standing.ts';
 import { driverOf } from '../../../../lab/database/index.ts';
 import { fleetPolicy } from '../../../../src/fleet/aws/policy.ts';
 import { expectRolledOut, rollOut, startRoll } from '../../../support/journey/new-image.ts';
@@ -140,6 +141,18 @@ export const describeRolls = (options: ClusterOptions & { readonly yaml: string 
   step('gives three hosts a new image with one switchover', async () => {
     first = await rollsWithOneSwitchover('an empty table');
   });
+
+  if (options.server !== 'postgresql')
+    step('goes on despite a check that stays degraded, once the operator has named it', async () => {
+      const [, one] = await roles();
+      await write(cluster.hosts, 'CREATE TABLE bench.legacy (id INT PRIMARY KEY) ENGINE=Aria');
+      await untilAnswered(one, ['status'], 1, 'mysql/tables');
+      const refusal = await rollOut(cluster, await registerImage(cluster), 75, '--timeout', '20s');
+      expect(refusal).toContain('or accept that with --despite mysql/tables');
+      first = await registerImage(cluster);
+      expect(await rollOut(cluster, first, 0, '--despite', 'mysql/tables')).toContain('1 switchover');
+      await write(cluster.hosts, 'DROP TABLE bench.legacy');
+    });
 
   step('does the same with more data, of which it copies nothing', async () => {
     await growTable(cluster.hosts, gigabytes * 1e9);

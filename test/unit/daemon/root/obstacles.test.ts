@@ -38,6 +38,7 @@ const found = async (arrange: (files: FakeFiles) => unknown, discards: readonly 
     discards,
     newConfiguration: false,
     downtime: false,
+    degraded: false,
     forced: false,
   });
   return obstacles.map(({ because }) => because);
@@ -134,4 +135,17 @@ it.each<[string, Overview, string | undefined]>([
   ['a host of Pulsar while the ledgers are counted', { ...uncounted, writerless: true }, 'needed'],
 ])('says whether the cluster can spare %s', (_title, overview, kind) => {
   expect(clusterObstacle(overview)?.kind).toBe(kind);
+});
+
+it('accepts a degraded cluster on request, unless it lacks a replica or could not fail over', () => {
+  const streaming = [
+    member('a', { streams: true }),
+    member('b', { primary: true }),
+    member('c', { streams: true }),
+  ];
+  const degraded: Overview = { ...healthy, outcome: 'degraded', members: streaming };
+  expect(clusterObstacle(degraded, true)).toBeUndefined();
+  expect(clusterObstacle(degraded)?.kind).toBe('needed');
+  for (const more of [{ survives: false }, { members: three }, { outcome: 'fail' }] as const)
+    expect(clusterObstacle({ ...degraded, ...more }, true)?.kind).toBe('needed');
 });
