@@ -129,8 +129,8 @@ const runTask = async (
 };
 
 /**
- * The redo logs have the former values too, and after a clean shutdown nothing needs them. MySQL and Aria make theirs anew if they are
- * missing. MariaDB's InnoDB does so only for another size.
+ * The redo logs and MySQL's doublewrite files have the former values too, and after a clean shutdown nothing needs them. MySQL and Aria
+ * make theirs anew if they are missing. MariaDB's InnoDB does so only for another size.
  */
 const renewRedo = async (directory: string, preparing: Preparing): Promise<void> => {
   const { dialect, sql, signal } = preparing;
@@ -140,7 +140,7 @@ const renewRedo = async (directory: string, preparing: Preparing): Promise<void>
   };
   if (dialect === 'mysql') {
     await remove(join(directory, '#innodb_redo'), /^#ib_redo/);
-    return remove(directory, /^ib_logfile\d+$/);
+    return remove(directory, /^ib_logfile\d+$|\.b?dblwr$/);
   }
   await remove(directory, /^aria_log\.\d+$/);
   const { size } = await stat(join(directory, 'ib_logfile0'));

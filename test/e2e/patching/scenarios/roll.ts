@@ -161,21 +161,22 @@ export const describeRolls = (options: ClusterOptions & { readonly yaml: string 
   });
 
   step('waits for a backup that a host is making, which then ends well', async () => {
-    const [, ...replicas] = await roles();
-    const [next] = replicas.toSorted((a, b) => idOf(a).localeCompare(idOf(b))) as [Host];
+    const [, next] = await roles();
     const systemctl = (...words: readonly string[]) => next.run(['systemctl', ...words, 'by-hand']);
-    const before = await roots().tasks();
+    const before = first;
+    first = await registerImage(cluster);
     await next.run(['systemd-run', '--unit=by-hand', '--remain-after-exit', 'agent', 'backup', 'now']);
     await untilAnswered(next, ['root', 'check'], 75, 'is making a backup');
     // So that it lasts longer than the roll waits.
     await systemctl('kill', '--kill-who=main', '--signal=STOP');
-    const printed = await rollOut(cluster, await registerImage(cluster), 75, '--timeout', '20s');
+    const printed = await rollOut(cluster, first, 75, '--timeout', '60s');
     await systemctl('kill', '--kill-who=main', '--signal=CONT');
     expect(printed).toContain(`${idOf(next)}: this host is making a backup`);
-    expect(await roots().tasks()).toEqual(before);
+    expect(imageIdOf(next)).toBe(before);
     await expect
       .poll(() => systemctl('show', '--value', '--property=SubState'), { timeout: 600_000 })
       .toContain('exited');
+    await rollOut(cluster, first);
   });
 
   step('stops a bad image at the first host, which goes back', async () => {
