@@ -3,6 +3,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { ensurePackages } from '../../../lab/apt.ts';
 import { cacheRoot, top } from '../../../lab/bed/paths.ts';
 import { must, run } from '../../../lab/bed/run.ts';
 import { stepOf, stepsOfPage } from '../../../lab/trial/page.ts';
@@ -17,6 +18,8 @@ const release = join(one, 'packages/release');
 const env = { ...userEnvironment, HOSTKEEL_CACHE: cacheRoot(), top, one, other, release };
 const typed = (commands: string, cwd = room) => ['bash', '-ec', `cd '${cwd}'\n${commands}`];
 const type = (commands: string, cwd?: string) => must(typed(commands, cwd), { env, timeoutMs });
+
+beforeAll(() => ensurePackages(['rpm']));
 
 // A commit of the files as they are now. npm's packages are large, so they are linked where they can be.
 beforeAll(() =>

@@ -136,7 +136,7 @@ describe('a bookie', () => {
 
   it('has unchanged wants without restart_hung', () => {
     const plain = desired(still, {});
-    expect(plain.map(({ name }) => name)).toEqual(['bookkeeper']);
+    expect(plain.map(({ name }) => name)).toEqual(['bookkeeper', 'bookkeeper/restart']);
     expect(unitIn(plain)).not.toHaveProperty('again');
   });
 });
