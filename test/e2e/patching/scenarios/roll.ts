@@ -146,7 +146,7 @@ export const describeRolls = (options: ClusterOptions & { readonly yaml: string 
     step('goes on despite a check that stays degraded, once the operator has named it', async () => {
       const [, one] = await roles();
       await write(cluster.hosts, 'CREATE TABLE bench.legacy (id INT PRIMARY KEY) ENGINE=Aria');
-      await untilAnswered(one, ['status'], 1, 'mysql/tables');
+      await untilAnswered(one, ['status'], 1, 'not transactional');
       const refusal = await rollOut(cluster, await registerImage(cluster), 75, '--timeout', '20s');
       expect(refusal).toContain('or accept that with --despite mysql/tables');
       first = await registerImage(cluster);
