@@ -63,11 +63,12 @@ const tears = {
 } as const;
 
 /** No power loss does this to synced files, but a failing disk can. */
+const zeroedLog = { how: 'zero $(tail -n 1 binlog.index)', cause: 'magic number' };
 const damagedData = {
-  mariadb: { how: 'zero ib_logfile0', cause: 'InnoDB' },
-  mysql: { how: 'zero mysql.ibd', cause: 'InnoDB' },
-  postgresql: { how: 'zero pg_logical/replorigin_checkpoint', cause: 'wrong magic' },
-} as const;
+  mariadb: [{ how: 'zero ib_logfile0', cause: 'InnoDB' }, zeroedLog],
+  mysql: [{ how: 'zero mysql.ibd', cause: 'InnoDB' }, zeroedLog],
+  postgresql: [{ how: 'zero pg_logical/replorigin_checkpoint', cause: 'wrong magic' }],
+};
 
 const tear = (host: Host, how: string) => {
   const data = 'cd /var/lib/mysql || cd "$(dirname "$(find /var/lib -name postmaster.opts)")"';
@@ -120,16 +121,20 @@ describe.each(['mariadb', 'mysql', 'postgresql'] as const)('%s', (server) => {
     400_000,
   );
 
-  it('a replica with damaged data has the cause in the status, and a remedy that works', async () => {
-    const primary = await primaryHostOf(cluster.hosts);
-    await mends(async (replica) => {
-      await crash(replica, damagedData[server].how);
-      await expect
-        .poll(async () => (await agent(primary, 'status')).stdout, { timeout: 90_000, interval: 2_000 })
-        .toMatch(new RegExp(`${replica.name}: .*${damagedData[server].cause}.*agent rebuild --yes`, 's'));
-      await replica.run(['agent', 'rebuild', '--yes'], { timeoutMs: 300_000 });
-    });
-  }, 600_000);
+  it.each(damagedData[server])(
+    'a replica with damaged data has the cause in the status, and a remedy that works: $how',
+    async ({ how, cause }) => {
+      const primary = await primaryHostOf(cluster.hosts);
+      await mends(async (replica) => {
+        await crash(replica, how);
+        await expect
+          .poll(async () => (await agent(primary, 'status')).stdout, { timeout: 90_000, interval: 2_000 })
+          .toMatch(new RegExp(`${replica.name}: .*${cause}.*agent rebuild --yes`, 's'));
+        await replica.run(['agent', 'rebuild', '--yes'], { timeoutMs: 300_000 });
+      });
+    },
+    600_000,
+  );
 
   if (server === 'mariadb')
     it("a replica gets past the torn end of its primary's binary log", async () => {

@@ -1,7 +1,9 @@
 /** Real servers of a lossless cluster roll back or are rebuilt, with the record and the daemon's orders written by hand. */
-import { readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { must } from '../../../lab/bed/run.ts';
 import { folderInMemory } from '../../../lab/in-memory.ts';
 import { decodeRecord, encode } from '../../../src/cluster/record/entries.ts';
 import { withSession } from '../../../src/host/sql/mysql2.ts';
@@ -210,6 +212,32 @@ describe.each([
     },
     600_000,
   );
+
+  it('leave a crashed primary without a row that a start has committed, which then died too', async () => {
+    const [old, next] = pair();
+    const had = await rows(old);
+    await leaveWaiting(old, ['INSERT INTO app.t VALUES (94)']);
+    await old.process.stop('SIGKILL');
+    // As if that start had died just before it closed the newest log.
+    const logs = mkdtempSync(join(top, 'logs-'));
+    const copyLogs = (script: string) => must(['sh', '-ec', script, 'sh', old.datadir, logs]);
+    await copyLogs('cp -p "$1"/binlog.* "$2"');
+    old.process.start();
+    const hasCommitted = async () => (await rows(old).catch((): unknown[] => [])).includes(94);
+    await until('crash recovery has committed the row', hasCommitted, recoveringMs);
+    await old.query('FLUSH LOCAL ENGINE LOGS');
+    await old.process.stop('SIGKILL');
+    await copyLogs('rm "$1"/binlog.*; cp -p "$2"/* "$1"');
+    await failOver(old, next);
+    const needsCopy = async () => (await viewOf(old))?.repair?.saved !== undefined;
+    await until('it needs a copy', () => passesWith(old).then(needsCopy), recoveringMs);
+    await old.passOf('mysql/returned');
+    await rebuild(old, { repairs: true });
+    await lab.settle();
+    await until('it has caught up', async () => (await rows(old)).includes(epoch));
+    expect(await rows(old)).toEqual([...had, epoch]);
+    expect(savedText()).toMatch(/@1=94/);
+  }, 600_000);
 
   it.each([
     ['a change in MyISAM', 'UPDATE side.plain SET a = 2', 'SELECT a FROM side.plain'],
