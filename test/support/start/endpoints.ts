@@ -1,10 +1,14 @@
 /** The VPC's endpoints: from a bed's network to an emulator on this machine's loopback. */
 import { spawn } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { connect, type Server, type Socket } from 'node:net';
+import { join } from 'node:path';
 import { pipeline } from 'node:stream';
+import { createServer } from 'node:tls';
 import type { Aws } from '../../../lab/aws/index.ts';
 import type { Bed, Host } from '../../../lab/bed/index.ts';
 import { bridge, enterNamespace, ip, metadataAddress } from '../../../lab/bed/netns.ts';
+import { must } from '../../../lab/bed/run.ts';
 
 /** The address by which the emulator knows a host. */
 export const sourceOf = (address: string): string => address.replace(/^\d+/, '127');
@@ -42,8 +46,32 @@ const listenIn = (bed: Bed, { hostname, port }: URL): Promise<Server> =>
 export interface Endpoints {
   /** For the hosts. Region and credentials come from their metadata. */
   readonly environment: Readonly<Record<string, string>>;
+  /** Lets a host that has not booted find S3 under AWS's own name, as pgBackRest does. */
+  showS3To(host: Host): Promise<void>;
   close(): void;
 }
+
+const s3Name = 's3.eu-west-1.amazonaws.com';
+
+const s3Certificate = async ({ directory }: Bed) => {
+  const [key, cert] = ['s3.key', 's3.crt'].map((name) => join(directory, name)) as [string, string];
+  const subject = ['-subj', `/CN=${s3Name}`, '-addext', `subjectAltName=DNS:${s3Name}`];
+  await must([
+    'openssl',
+    'req',
+    '-x509',
+    '-newkey',
+    'rsa:2048',
+    '-nodes',
+    '-keyout',
+    key,
+    '-out',
+    cert,
+    ...subject,
+  ]);
+  const hash = (await must(['openssl', 'x509', '-noout', '-subject_hash', '-in', cert])).trim();
+  return { key: readFileSync(key, 'utf8'), cert: readFileSync(cert, 'utf8'), hash };
+};
 
 export const openEndpoints = async (bed: Bed, aws: Aws, moto: string): Promise<Endpoints> => {
   const ways = [
@@ -73,7 +101,15 @@ export const openEndpoints = async (bed: Bed, aws: Aws, moto: string): Promise<E
       (await listenIn(bed, new URL(from))).on('connection', relay(new URL(to))),
     ),
   );
+  const { hash, ...pair } = await s3Certificate(bed);
+  const overTls = createServer(pair, relay(new URL(moto)));
+  const s3 = await listenIn(bed, new URL(`tcp://${bed.address}:443`));
+  servers.push(s3.on('connection', (socket) => overTls.emit('connection', socket)));
   return {
+    showS3To: async (host) => {
+      await host.writeFile('/etc/hosts', `${await host.readFile('/etc/hosts')}${bed.address} ${s3Name}\n`);
+      await host.writeFile(`/etc/ssl/certs/${hash}.0`, pair.cert);
+    },
     environment: Object.fromEntries(ways.map(({ variable, from }) => [variable, from])),
     close: () => {
       for (const server of servers) server.close();

@@ -173,6 +173,7 @@ export class Instances {
       volumes.map(({ release }) => release),
     );
     await joinVpc(bed, host);
+    await endpoints.showS3To(host);
     await showAwsToAllUnits(host, endpoints);
     await showAwsToLogins(host, endpoints);
     // ec2.ts says why a later version has it under another name.
