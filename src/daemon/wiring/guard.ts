@@ -82,7 +82,7 @@ export const guardOf = (
   const fencingPorts = {
     clock,
     fence: withStopFence(sqlFence(sql), adapters),
-    kill: serverKiller(units, processes, lastReadingBy(sql), (server) =>
+    kill: serverKiller(units, processes, lastReadingBy(adapters), (server) =>
       markFenced(runtime, server, { by: 'kill', cause: 'fence' }),
     ),
   };

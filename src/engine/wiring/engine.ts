@@ -135,7 +135,7 @@ export const createEngine = (options: EngineOptions): Engine => {
   const executors = makeExecutors({
     ...adapters,
     fence: withStopFence(sqlFence(adapters.sql), adapters),
-    kill: serverKiller(units, processes, lastReadingBy(adapters.sql), (server) => markEnded(server, 'kill')),
+    kill: serverKiller(units, processes, lastReadingBy(adapters), (server) => markEnded(server, 'kill')),
     poolers: options.poolers,
     closeSessions: sessionCloser(adapters.sql, clock),
     cloud: options.ports.cloud,

@@ -10,7 +10,7 @@ import { hasEnded } from '../../model/units.ts';
 import type { FencePorts } from './fence.ts';
 
 /** Reads what the kill will erase, and returns what keeps that reading. */
-type LastReading = (...args: Parameters<FencePorts['kill']>) => Promise<() => void>;
+type LastReading = (...args: Parameters<FencePorts['kill']>) => Promise<() => Promise<void>>;
 
 /** `onKilled` is called only if the server still ran. */
 export const serverKiller =
@@ -28,7 +28,7 @@ export const serverKiller =
     if (hasEnded(seen, start)) return;
     const keep = await read?.(server, limits);
     const killed = (): void => {
-      keep?.();
+      void keep?.();
       onKilled?.(server);
     };
     // This is sent even after the deadline. systemd is asked only where the start's processes cannot be found.

@@ -28,10 +28,12 @@ export const observeKilledCommits = (
   if (now && isNew) memory.watched = now;
   const { watched } = memory;
   if (watched === undefined) return undefined;
-  const last = [now, lastReadings.get(sql)].find((one) => one?.start === watched.start)?.count;
+  const readings = [now && { ...now, isFinal: true }, lastReadings.get(sql)];
+  const last = readings.find((one) => one?.start === watched.start);
+  const later = last !== undefined && last.count > watched.count;
   return {
     upTo: watched.executed,
     hadSome: watched.count > 0,
-    ...(last !== undefined && { later: last > watched.count }),
+    ...((later || last?.isFinal) && { later }),
   };
 };
