@@ -26,6 +26,9 @@ const eachWay = (...files: readonly string[]) =>
 /** It is synced at each commit, so only what was appended since can be torn. */
 const newestLog = 'pad $(tail -n 1 binlog.index)';
 
+/** Only a failing disk loses what was synced. InnoDB still has those transactions. */
+const cutLog = 'cut $(tail -n 1 binlog.index)';
+
 const own = (way: string) => `${way} /var/lib/hostkeel/*.json`;
 
 /** `crashes` need only the server's next start, which is quicker than a boot. MySQL has its positions in tables. */
@@ -34,6 +37,7 @@ const tears = {
     crashes: [
       ...eachWay('master.info', 'relay-log.info', 'relay.index', 'relay.0*'),
       newestLog,
+      cutLog,
       `sed -i s/${secrets.replication}/former/ master.info`,
     ],
     boots: [
@@ -50,6 +54,7 @@ const tears = {
       'empty relay.index',
       'cut relay.index',
       newestLog,
+      cutLog,
     ],
     boots: ['zero *.index', 'lose relay.0*; cut binlog.index'],
   },
