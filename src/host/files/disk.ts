@@ -15,7 +15,7 @@ import {
   temporaryName,
 } from './atomic.ts';
 import { codeOf, explained, ignoreMissing } from './errors.ts';
-import { mkdir, readBytes, readStream } from './guarded.ts';
+import { mkdir, readBytes, readEnd, readStream } from './guarded.ts';
 import { bytesAt, changedAt, inspectPath, isThere, readFlags, statOf, textAt, typeOf } from './inspect.ts';
 import { atEntry, inDirectory } from './links.ts';
 import { type Owners, ownersOf } from './owners.ts';
@@ -163,6 +163,7 @@ export const diskFiles = (options: DiskOptions): DiskFiles => {
     async *pieces(path) {
       yield* readStream(await locate(path));
     },
+    end: (path, bytes) => explained('read', path, async () => readEnd(await locate(path), bytes)),
     text: (path) => explained('read', path, async () => atEntry(await locate(path), textAt)),
     list: (path) =>
       explained('list', path, async () => (await entriesOf(await locate(path))).map(({ name }) => name)),

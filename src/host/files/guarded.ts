@@ -28,6 +28,17 @@ export async function* readStream(
   yield* (await open(path, 'r')).createReadStream(options);
 }
 
+export const readEnd = async (path: string, most: number): Promise<{ size: number; bytes: Buffer }> => {
+  const file = await open(path, 'r');
+  try {
+    const { size } = await file.stat();
+    const { buffer, bytesRead } = await file.read(Buffer.alloc(most), 0, most, Math.max(0, size - most));
+    return { size, bytes: buffer.subarray(0, bytesRead) };
+  } finally {
+    await file.close();
+  }
+};
+
 /** Writes a new file in place of whatever has that name. */
 export const writeFile = (path: string, text: string, { mode }: { readonly mode: number }): Promise<void> =>
   atEntry(path, async (pinned) => {

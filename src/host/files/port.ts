@@ -56,6 +56,8 @@ export interface Files {
   bytes(path: string): Promise<Buffer>;
   /** The content of a file of any size, in pieces of 64 KiB. Rejects when it is absent. */
   pieces(path: string): AsyncIterable<Buffer>;
+  /** The size of a file, and up to that many of its last bytes. Rejects when it is absent. */
+  end(path: string, bytes: number): Promise<{ readonly size: number; readonly bytes: Buffer }>;
   list(path: string): Promise<readonly string[]>;
   /** Like `list`, with the type of each entry. The entries themselves are not read. */
   entries(path: string): Promise<readonly Entry[]>;

@@ -147,6 +147,18 @@ export const savedNote = declareNote('<service>.saved', "A former primary's erra
   file: field.text('where they are'),
 });
 
+export const ariaLogNote = declareNote(
+  '<service>.aria-log',
+  "The end of Aria's log on a primary, for a power loss that the file's time does not survive",
+  {
+    boot: field.text("the id of the host's boot"),
+    path: field.text('of the newest log'),
+    size: field.number('in bytes'),
+    lastPage: field.text('its SHA-256'),
+    changedAt: field.number('when it was last written, Unix ms'),
+  },
+);
+
 export const rollbackNote = declareNote(
   '<service>.rollback',
   "The next start is to roll a crashed primary's last transactions back; they are saved",

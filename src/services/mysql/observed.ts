@@ -276,8 +276,18 @@ export interface KilledCommits {
   /** What it had executed when their count last changed, or was first read. */
   readonly upTo: string;
   readonly hadSome: boolean;
-  /** Whether there were more after that. Absent if it died unasked. */
+  /** Whether there were more after that. Absent if it died unasked, or may have answered one after it was last asked. */
   readonly later?: boolean;
+}
+
+/** The newest log of MariaDB's engine Aria. */
+export interface AriaLog {
+  readonly path: string;
+  readonly size: number;
+  /** Its SHA-256. */
+  readonly lastPage: string;
+  /** Unix ms. */
+  readonly changedAt: number;
 }
 
 /** A former primary that has crashed, and has not started again. */
@@ -326,6 +336,8 @@ export interface Observed {
   readonly mendedIndexes?: readonly { readonly path: string; readonly content: string }[];
   /** systemd does not restart the server after a crash until the agent allows it. */
   readonly restartHeld?: true;
+  /** Only while MariaDB runs, and its restart is held. */
+  readonly ariaLog?: AriaLog;
   readonly crash?: Crash;
   /** Only during an upgrade. `runs`: the unit of a step does. */
   readonly upgrade?: Reading<{ readonly runs: boolean; readonly progress: UpgradeProgress }>;

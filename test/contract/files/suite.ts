@@ -57,6 +57,13 @@ export const filesContract = (name: string, make: () => Promise<FilesSubject>): 
       await expect(piecesOf('/no/such/path')).rejects.toThrow();
     });
 
+    it('the end of a file is read with its size, unless it is absent', async () => {
+      await files.write(request('first, last'));
+      expect(await files.end(path, 4)).toEqual({ size: 11, bytes: Buffer.from('last') });
+      expect(await files.end(path, 99)).toEqual({ size: 11, bytes: Buffer.from('first, last') });
+      await expect(files.end('/no/such/path', 4)).rejects.toThrow();
+    });
+
     it('what was written is found with its mode, owner, size and hash', async () => {
       expect(await files.write(request('hello\n'))).toEqual({ wrote: true });
       expect(await files.inspect(path, { text: true })).toMatchObject({

@@ -9,7 +9,7 @@ import { signalServer } from '../../../lab/cluster/server.ts';
 import { withSqlSession } from '../../../lab/cluster/sql.ts';
 import { primaryHostOf } from '../../../lab/cluster/standing.ts';
 import { queueingMs } from '../../../src/services/mysql/rejoin/unlogged.ts';
-import { dataOf, untilCommitWaits } from '../../support/failover/waiting-commit.ts';
+import { dataOf, untilAriaLogNoted, untilCommitWaits } from '../../support/failover/waiting-commit.ts';
 
 const patiently = { timeout: 120_000, interval: 500 };
 
@@ -56,6 +56,7 @@ describe.each(['mariadb', 'mysql'] as const)('%s', { timeout: 400_000 }, (server
     const lost = load.writer;
     // The load's account was made a moment ago, which would lead to a copy.
     await sleep(queueingMs);
+    if (server === 'mariadb') await untilAriaLogNoted(lost);
     const data = await dataOf(lost);
     await untilAnswered(lost, ['status'], 0, 'would be survived');
     await losses[how]?.(lost);

@@ -139,6 +139,11 @@ export class FakeFiles implements Files {
     for (let at = 0; at < bytes.length; at += 65_536) yield bytes.subarray(at, at + 65_536);
   }
 
+  async end(path: string, most: number): Promise<{ size: number; bytes: Buffer }> {
+    const bytes = await this.bytes(path);
+    return { size: bytes.length, bytes: bytes.subarray(Math.max(0, bytes.length - most)) };
+  }
+
   async list(path: string): Promise<readonly string[]> {
     const prefix = path.endsWith('/') ? path : `${path}/`;
     const below = [...this.tree.keys()].filter((one) => one.startsWith(prefix));

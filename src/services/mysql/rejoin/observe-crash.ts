@@ -1,5 +1,4 @@
 /** Reads the newest binary log of a former primary that has crashed and has not started again. I/O, reading only. */
-import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isInUse, TailScan } from '../../../binlog/tail.ts';
 import type { BaseFacts, ServicePorts } from '../../../engine/profile/profile.ts';
@@ -11,9 +10,10 @@ import { isUnattached } from '../../common/replication/notes.ts';
 import type { Crash, Observed } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
 import { perServer } from '../per-server.ts';
+import { changedAfter, readAriaLog } from './aria-log.ts';
 import { failoverProgress, isCutOff } from './failover-outlook.ts';
 import { restartHoldFile } from './restart-script.ts';
-import { findUnlogged } from './unlogged.ts';
+import { findUnlogged, queueingMs } from './unlogged.ts';
 
 interface Memory {
   /** The log, and when it was last written. */
@@ -29,7 +29,12 @@ const memoryOf = perServer<{ last?: Memory }>(() => ({}));
 /** A pass waits this long for the reading, ms. A gigabyte takes several passes. */
 const patienceMs = 200;
 
-const readTail = async (files: Files, log: string, loggedAt: number, dialect: Observed['dialect']) => {
+const readTail = async (
+  files: Files,
+  log: string,
+  dialect: Observed['dialect'],
+  unloggedFile: () => Promise<string | undefined>,
+) => {
   let scan: TailScan | undefined;
   for await (const piece of files.pieces(log)) {
     if (scan === undefined && !isInUse(piece)) break;
@@ -37,7 +42,7 @@ const readTail = async (files: Files, log: string, loggedAt: number, dialect: Ob
     scan.feed(piece);
   }
   if (scan === undefined) return 'closed' as const;
-  const unlogged = await findUnlogged(files, dirname(log), loggedAt);
+  const unlogged = await unloggedFile();
   return unlogged === undefined ? scan.end() : { unlogged };
 };
 
@@ -58,19 +63,28 @@ export const observeCrash = async (
   base: BaseFacts,
   { files, sql }: ServicePorts,
   { dialect, unit, datadir, server }: Pick<Observed, 'dialect' | 'unit' | 'datadir' | 'server'>,
-): Promise<Pick<Observed, 'restartHeld' | 'crash'>> => {
+): Promise<Pick<Observed, 'restartHeld' | 'crash' | 'ariaLog'>> => {
   const isHeld = await files.exists(restartHoldFile).catch(() => false);
   const held = isHeld ? { restartHeld: true as const } : {};
-  const name = newestLog(lastKnown(datadir)?.value.entries ?? []);
-  const isDown = server.kind === 'unknown' && unit.kind === 'known' && staysDown(unit.value, isHeld);
+  const entries = lastKnown(datadir)?.value.entries ?? [];
+  const name = newestLog(entries);
+  const aria = () => readAriaLog(files, options.datadir, entries);
+  const isDown = unit.kind === 'known' && staysDown(unit.value, isHeld);
   const memory = memoryOf(sql, options.socket);
-  if (server.kind === 'known') delete memory.last;
+  if (server.kind === 'known') {
+    delete memory.last;
+    const ariaLog = isHeld ? await aria().catch(() => undefined) : undefined;
+    return { ...held, ...(ariaLog && { ariaLog }) };
+  }
   if (!isDown || name === undefined || !isUnattached(base, service)) return held;
   const log = `${options.datadir}/${name}`;
   const loggedAt = (await files.changedAt(log).catch(() => undefined)) ?? 0;
   const key = `${log} ${loggedAt}`;
   if (memory.last?.key !== key) {
-    const reading = readTail(files, log, loggedAt, dialect)
+    const unloggedFile = async () =>
+      (await findUnlogged(files, options.datadir, loggedAt)) ??
+      changedAfter(loggedAt - queueingMs, await aria(), service, base);
+    const reading = readTail(files, log, dialect, unloggedFile)
       .catch((error: unknown) => ({ unreadable: messageOf(error) }))
       .then((tail) => {
         next.tail = tail;

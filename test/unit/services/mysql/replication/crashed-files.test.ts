@@ -14,11 +14,14 @@ import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { ServicePorts } from '../../../../../src/engine/profile/profile.ts';
 import { diskFiles } from '../../../../../src/host/files/disk.ts';
+import type { JsonObject } from '../../../../../src/model/json.ts';
 import { known, unknown } from '../../../../../src/model/reading.ts';
 import { observeCrash } from '../../../../../src/services/mysql/rejoin/observe-crash.ts';
+import { restartHoldFile } from '../../../../../src/services/mysql/rejoin/restart-script.ts';
+import { rollbackStages } from '../../../../../src/services/mysql/rejoin/rollback.ts';
 import { saveCommand } from '../../../../../src/services/mysql/rejoin/unacknowledged.ts';
 import * as by from '../../../../support/builders/mysql.ts';
-import { inputOf } from '../../../../support/builders/mysql-stages.ts';
+import { inputOf, stepOf } from '../../../../support/builders/mysql-stages.ts';
 import { failedOver, opened, returning } from '../../../../support/builders/rejoin.ts';
 import { listOf, magic, other } from '../../../../support/data/binlog.ts';
 
@@ -44,13 +47,15 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(top, { recursive: true, force: true }));
 
+const datadir = known(by.datadir({ entries: ['aria_log.00000001', 'binlog.000001'] }), by.now);
+
 const crashAt = async (mono: number, more: Parameters<typeof returning>[0] = {}) => {
-  const state = { notes: { 'mysql.unattached': { incarnation: 'inc-1', epoch: 1 } } };
+  const state = { notes: { ...more.state?.notes, 'mysql.unattached': { incarnation: 'inc-1', epoch: 1 } } };
   const facts = { ...returning({ ...more, state }), at: { ...by.now, mono } };
   const { crash } = await observeCrash(inputOf({ datadir: '/data' }), facts, ports, {
     dialect: 'mariadb',
     unit: known(by.unit({ active: 'failed', sub: 'failed' }), by.now),
-    datadir: known(by.datadir({ entries: ['binlog.000001'] }), by.now),
+    datadir,
     server: unknown('it is down'),
   });
   return crash;
@@ -71,6 +76,43 @@ describe('a change about the last write of the log', () => {
     for (const name of ['app/t.ibd', '#innodb_redo', 'lost+found', 'mysql/slow_log.CSV', 'mysql/db.MAD'])
       touch(name, logged + 5);
     await tail().toMatchObject({ executed: '0-2-12' });
+  });
+});
+
+describe("after a power loss, which has left Aria's log its old time", () => {
+  const aria = 'aria_log.00000001';
+
+  /** What the agent of the running primary has noted, in the boot before. */
+  const noted = async () => {
+    mkdirSync(dirname(join(top, restartHoldFile)), { recursive: true });
+    writeFileSync(join(top, restartHoldFile), '');
+    const facts = returning();
+    const before = { ...facts, host: { ...facts.host, bootId: 'before' } };
+    const input = inputOf({ datadir: '/data' });
+    const running = { ...by.observed('i-2'), datadir };
+    const observed = { ...running, ...(await observeCrash(input, before, ports, running)) };
+    const wants = rollbackStages(input, before, observed).flatMap((stage) => stage.wants);
+    const { notes } = stepOf(wants, 'mysql.aria-log') as unknown as { notes: Record<string, JsonObject> };
+    return notes;
+  };
+  const tailWith = (notes: Record<string, JsonObject>) =>
+    expect.poll(async () => (await crashAt(0, { state: { notes } }))?.tail, { timeout: 30_000 });
+
+  it('a log that is as noted lets the server roll back', async () =>
+    tailWith(await noted()).toMatchObject({ executed: '0-2-12' }));
+
+  it('a change that came after the note is found', async () => {
+    const notes = await noted();
+    writeFileSync(join(top, 'data', aria), 'GRANT', { flag: 'r+' });
+    touch(aria, logged - 2);
+    await tailWith(notes).toEqual({ unlogged: `/data/${aria}` });
+  });
+
+  it('a change that was noted while it waited for the binary log is found', async () => {
+    touch(aria, logged + 1);
+    const notes = await noted();
+    touch(aria, logged - 2);
+    await tailWith(notes).toEqual({ unlogged: `/data/${aria}` });
   });
 });
 
