@@ -57,14 +57,19 @@ export const small = `services:
       settings: { innodb_buffer_pool_size: 64M }
 `;
 
-/** Debian 13's PostgreSQL 17 without its cluster `main`. It has pgBackRest, so that all tests share one layer. */
-export const postgresqlPackages = async (): Promise<Image> =>
-  withPackages(
-    await baseImage('debian-13'),
+/** Of the hosts whose scenario names none. */
+export const postgresqlMajor = Number(process.env['HOSTKEEL_POSTGRESQL'] ?? 17);
+
+/** Debian 13's PostgreSQL 17 or sid's 18, without its cluster `main`. It has pgBackRest, so that all tests share one layer. */
+export const postgresqlPackages = async (major = postgresqlMajor): Promise<Image> => {
+  if (major !== 17 && major !== 18) throw new Error('HOSTKEEL_POSTGRESQL must be 17 or 18');
+  return withPackages(
+    await (major === 17 ? baseImage('debian-13') : sidImage()),
     'pgbackrest',
-    ['postgresql-17', 'perl', 'pgbackrest'],
-    'pg_dropcluster 17 main',
+    [`postgresql-${major}`, 'perl', 'pgbackrest'],
+    `pg_dropcluster ${major} main`,
   );
+};
 
 /** With HAProxy, for a router. */
 const postgresqlClusterImage = async (dist?: string): Promise<Image> => {
@@ -110,17 +115,6 @@ export const postgresql15Packages = async (): Promise<Image> =>
     'postgresql-15',
     ['postgresql-15', 'perl', 'pgbackrest', 'haproxy'],
     'pg_dropcluster 15 main; systemctl disable haproxy',
-  );
-
-/** Debian sid's PostgreSQL 18 without its cluster `main`, with pgBackRest and the agent. */
-export const postgresql18Image = async (): Promise<Image> =>
-  withAgent(
-    await withPackages(
-      await sidImage(),
-      'postgresql-18',
-      ['postgresql-18', 'perl', 'pgbackrest'],
-      'pg_dropcluster 18 main',
-    ),
   );
 
 /** With the agent, and a repository that has a later minor version and the exporter. */

@@ -14,7 +14,7 @@ import {
   postgresqlSecrets,
   postgresqlYaml,
 } from '../../../lab/cluster/cluster.ts';
-import { postgresqlPackages } from '../../../lab/cluster/images.ts';
+import { postgresqlMajor, postgresqlPackages } from '../../../lab/cluster/images.ts';
 import { agent, untilConverged } from '../../../lab/cluster/look.ts';
 import { sharedDisk } from '../../../lab/cluster/shared-disk.ts';
 import { primaryHostOf } from '../../../lab/cluster/standing.ts';
@@ -96,7 +96,7 @@ const untilBackedUp = (host: Host) =>
 
 beforeAll(async () => {
   const image = await withAgent(
-    await withPackages(await postgresqlPackages(), 'pg-cron', ['postgresql-17-cron']),
+    await withPackages(await postgresqlPackages(), 'pg-cron', [`postgresql-${postgresqlMajor}-cron`]),
   );
   cluster = await layCluster({ name: 'pg-clones', server: 'postgresql', image });
   origin = await cluster.bed.addHost({ name: 'origin', address: '10.77.0.31' });

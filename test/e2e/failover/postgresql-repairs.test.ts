@@ -51,7 +51,7 @@ describe('a PostgreSQL cluster', () => {
     await untilWhole(cluster.hosts);
     const entries = () => stray.run(['ls', '-A', folder]);
     expect(await entries()).toContain('.hostkeel-kept-');
-    const kept = `/usr/lib/postgresql/17/bin/pg_ctl -s -D ${folder}/.hostkeel-kept-*`;
+    const kept = `/usr/lib/postgresql/*/bin/pg_ctl -s -D ${folder}/.hostkeel-kept-*`;
     const reading = `${kept} start -l /tmp/kept.log -o '-p 5433 -h "" --max_wal_senders=24 --max_replication_slots=24'; psql -p 5433 -XAtl; ${kept} stop`;
     expect(await stray.run(['runuser', '-u', 'postgres', '--', 'sh', '-ec', reading])).toContain('shop');
     await succeeds(stray, 'rebuild', '--forget', '--yes');

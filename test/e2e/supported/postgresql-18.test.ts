@@ -1,5 +1,6 @@
 /** Two clusters of PostgreSQL 18 on Debian sid form, are backed up, switch over, lose a host and are restored. */
-import { postgresql18Image } from '../../../lab/cluster/images.ts';
+import { withAgent } from '../../../lab/bed/index.ts';
+import { postgresqlPackages } from '../../../lab/cluster/images.ts';
 import { describeSeries } from './scenarios/life.ts';
 
-describeSeries('postgresql-18', postgresql18Image);
+describeSeries('postgresql-18', async () => withAgent(await postgresqlPackages(18)));

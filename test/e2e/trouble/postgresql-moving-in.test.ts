@@ -16,7 +16,7 @@ import {
   postgresqlSecrets,
   postgresqlYaml,
 } from '../../../lab/cluster/cluster.ts';
-import { postgresqlPackages } from '../../../lab/cluster/images.ts';
+import { postgresqlMajor, postgresqlPackages } from '../../../lab/cluster/images.ts';
 import { agent, sql, untilAnswered } from '../../../lab/cluster/look.ts';
 import { cutover, sourceLogin, standstillMs, untilFollowed } from '../../../lab/cluster/standby.ts';
 import { primaryHostOf } from '../../../lab/cluster/standing.ts';
@@ -66,7 +66,7 @@ const untilWrites = async (host: Host) => {
 
 beforeAll(async () => {
   const image = await withAgent(
-    await withPackages(await postgresqlPackages(), 'pgvector', ['postgresql-17-pgvector']),
+    await withPackages(await postgresqlPackages(), 'pgvector', [`postgresql-${postgresqlMajor}-pgvector`]),
   );
   cluster = await layCluster({ name: 'pg-moving-in', yaml, server: 'postgresql', image });
   await cluster.aws.world.putSecret(postgresqlSecretName, {

@@ -1,11 +1,13 @@
 /** A PostgreSQL server on this machine that listens on a socket: conda-forge's. */
+
 import { chownSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { must } from '../../../lab/bed/run.ts';
+import { postgresqlMajor } from '../../../lab/cluster/images.ts';
 
 /** The folder of PostgreSQL's programs. Other users run them, so they cannot lie in a checkout's cache. */
-export const programs = async (top: string, version = 17): Promise<string> => {
+export const programs = async (top: string, version = postgresqlMajor): Promise<string> => {
   const into = ['-p', join(top, 'pg'), '--override-channels', '-c', 'conda-forge', `postgresql=${version}`];
   const env = process.env as Readonly<Record<string, string>>;
   await must(['micromamba', 'create', '-y', '-q', ...into], { env, timeoutMs: 600_000 });
@@ -13,7 +15,7 @@ export const programs = async (top: string, version = 17): Promise<string> => {
 };
 
 /** `address`: where it listens besides. */
-export const startPostgresql = async (address = '', version = 17) => {
+export const startPostgresql = async (address = '', version = postgresqlMajor) => {
   const top = mkdtempSync(join(tmpdir(), 'hostkeel-pg-'));
   chownSync(top, 65_534, 65_534);
   const bin = await programs(top, version);
