@@ -5,6 +5,7 @@ import type { Election, SwitchoverOrder } from './election.ts';
 import type { HostFacts } from './host.ts';
 import type { LeaseView } from './lease.ts';
 import type { Identity, MemberList } from './membership.ts';
+import type { StoredNotes } from './note.ts';
 import type { Notice } from './notice.ts';
 import type { Confirmation, PeerAnswer, RestartTicket } from './peer.ts';
 import type { PromotionOrder } from './promotion.ts';
@@ -70,6 +71,8 @@ export interface Facts {
   readonly firstClaim?: NonNullable<Facts['claimed']>;
   /** By service. A server that could not be observed in this pass is left out. */
   readonly writability?: { readonly [service: string]: Writability };
+  /** What the services have read in this pass, and want in the agent's notes. */
+  readonly readings?: StoredNotes;
   /** Absent while Orchestrator's view is unknown. */
   readonly servers?: SeenServers;
   /** The lease of this host's server. Absent if no daemon keeps leases (the lease rule in docs/internals/protocol.md). */

@@ -124,9 +124,11 @@ const conclude = (memory: Memory, seen: Facts, services: readonly BoundService[]
   const arbiter = services.map((s) => s.arbiter(facts)).find((view) => view !== undefined);
   const servers = trackServers(memory.servers, arbiter, seen.roles, seen.at.mono);
   memory.servers = servers;
+  const notes = services.flatMap((s) => Object.entries(s.readings?.(facts) ?? {}));
+  const readings = notes.length > 0 && Object.fromEntries(notes);
   return withElection(
     memory,
-    { ...facts, ...(arbiter && { arbiter }), ...(servers && { servers }) },
+    { ...facts, ...(arbiter && { arbiter }), ...(servers && { servers }), ...(readings && { readings }) },
     askedAt,
   );
 };

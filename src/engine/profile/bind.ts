@@ -20,6 +20,7 @@ import type { Footprint } from '../../model/footprint.ts';
 import type { LoadedTree } from '../../model/in-force.ts';
 import type { MetadataDecision } from '../../model/instance-metadata.ts';
 import type { Guarded, GuardedView } from '../../model/lease.ts';
+import type { NoteWrites } from '../../model/note.ts';
 import { unitNameOf } from '../../model/program.ts';
 import type { PromotionDecision, PromotionRequest } from '../../model/promotion.ts';
 import type { Reading } from '../../model/reading.ts';
@@ -108,6 +109,8 @@ export interface BoundService {
   flowControl?(facts: Facts): FlowControl | undefined;
   /** Says what to ask the server between the cycles, if anything. */
   watches?(facts: Facts): readonly ServerWatch[] | undefined;
+  /** Returns the readings that must outlive the boot, if any. */
+  readings?(facts: Facts): NoteWrites | undefined;
   /** Asks the server whether it is writable. Undefined if the service has no primary. */
   isWritable(ports: ServicePorts, ctx: CallContext): Promise<boolean | undefined>;
   /** Checks whether the arbiter has stopped listening. Undefined unless the service is an arbiter. */
@@ -201,6 +204,7 @@ const bindOperations = <Options, Observed>(
       profile.primary?.guard.serverToGuard(at(facts), facts, own(facts), opened),
     serverDisk: (facts) => profile.primary?.serverDisk(at(facts), facts, own(facts)),
     watches: (facts) => profile.primary?.watches?.(at(facts), facts, own(facts)),
+    readings: (facts) => profile.primary?.readings?.(at(facts), facts, own(facts)),
     flowControl: (facts) => profile.primary?.flowControl(at(facts), facts, own(facts)),
     drillSettings: (facts) => ({
       ...profile.primary?.drillSettings(at(facts), facts, own(facts)),

@@ -21,6 +21,7 @@ import type { Footprint } from '../../model/footprint.ts';
 import type { LoadedTree } from '../../model/in-force.ts';
 import type { MetadataDecision } from '../../model/instance-metadata.ts';
 import type { Guarded, GuardedView } from '../../model/lease.ts';
+import type { NoteWrites } from '../../model/note.ts';
 import type { PromotionDecision, PromotionRequest } from '../../model/promotion.ts';
 import type { Reading } from '../../model/reading.ts';
 import type { RebuildView } from '../../model/rebuild.ts';
@@ -161,6 +162,8 @@ export interface PrimaryOperations<Options, Observed> {
   readonly flowControl: PureOperation<Options, Observed, FlowControl>;
   /** Says what to ask the server between the cycles. Another answer starts one. */
   readonly watches?: PureOperation<Options, Observed, readonly ServerWatch[]>;
+  /** Returns readings that must outlive the boot. They are saved before the plan is made, so no plan lists them as a change. */
+  readonly readings?: PureOperation<Options, Observed, NoteWrites | undefined>;
   /** Decides whether an operator may promote this host's server now. Pure. */
   readonly decidePromotion: (
     input: ProfileInput<Options>,

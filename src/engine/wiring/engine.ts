@@ -19,6 +19,7 @@ import type { Facts } from '../../model/facts.ts';
 import { givenSecrets } from '../../model/journal-excerpt.ts';
 import type { Fenceable } from '../../model/lease.ts';
 import type { MemberList } from '../../model/membership.ts';
+import { withNotes } from '../../model/note.ts';
 import { runtimeDirectory } from '../../model/places.ts';
 import { type Known, lastKnown } from '../../model/reading.ts';
 import type { AgentState } from '../../model/state.ts';
@@ -104,7 +105,7 @@ const withReadings = (before: AgentState, facts: Facts): AgentState => {
   const holders = holdersToRemember(before.holders, facts);
   const members = lastKnown(facts.members);
   return {
-    ...rest,
+    ...withNotes(rest, facts.readings),
     ...(pause === undefined || isResumed(before, facts) ? {} : { pause }),
     ...(members === undefined || isRemembered(before.members, members) ? {} : { members }),
     ...(voters === undefined ? {} : { voters }),

@@ -50,6 +50,7 @@ import { observe } from './observe.ts';
 import { type Observed, receivedOf, type ServerState } from './observed.ts';
 import { hasOrchestrator, type MysqlOptions, optionsSchema, problemsOf } from './options.ts';
 import { mysqlPremises } from './premises/index.ts';
+import { ariaLogReading } from './rejoin/aria-log.ts';
 import { publishCrash } from './rejoin/crash.ts';
 import { publishCopyWait, publishRejoin } from './rejoin/repair.ts';
 import { rollbackStages } from './rejoin/rollback.ts';
@@ -239,6 +240,7 @@ const serverProfile: Profile<MysqlOptions, Observed> = {
     guard: guarded,
     serverDisk,
     flowControl,
+    readings: ariaLogReading,
     decidePromotion: promotion,
     assessRebuild: rebuild,
     errantFinder: ({ service }, facts, observed) =>

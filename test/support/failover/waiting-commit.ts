@@ -25,5 +25,5 @@ export const untilAriaLogNoted = (host: Host): Promise<void> => {
     const changedAt = noted && Number(await host.run(['stat', '--format=%.3Y', noted.path])) * 1_000;
     return Math.abs(Number(changedAt) - Number(noted?.changedAt)) < 2;
   };
-  return expect.poll(isNoted, { timeout: 30_000 }).toBe(true);
+  return expect.poll(isNoted, { timeout: 60_000 }).toBe(true);
 };

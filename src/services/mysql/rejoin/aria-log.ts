@@ -5,8 +5,9 @@
 import type { BaseFacts } from '../../../engine/profile/profile.ts';
 import type { Files } from '../../../host/files/port.ts';
 import { sha256 } from '../../../lib/sha256.ts';
+import type { NoteWrites } from '../../../model/note.ts';
 import { ariaLogNote } from '../notes.ts';
-import type { AriaLog } from '../observed.ts';
+import type { AriaLog, Observed } from '../observed.ts';
 
 /** Aria appends to its newest log, and rewrites only the last page. */
 const pageBytes = 8_192;
@@ -28,6 +29,12 @@ export const readAriaLog = async (
   const changedAt = await files.changedAt(path, { follow: true });
   return changedAt === undefined ? undefined : { path, size, lastPage: sha256(bytes), changedAt };
 };
+
+export const ariaLogReading = (
+  { service }: { readonly service: string },
+  { host }: BaseFacts,
+  { ariaLog }: Pick<Observed, 'ariaLog'>,
+): NoteWrites | undefined => ariaLog && ariaLogNote(service).write({ ...ariaLog, boot: host.bootId });
 
 /** The log's path, if the note of an earlier boot does not show that it was last changed by the time `limit`, Unix ms. */
 export const changedAfter = (

@@ -2,16 +2,15 @@
 
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import type { Facts } from '../../../model/facts.ts';
-import { isNoted } from '../../../model/note.ts';
 import { pauseInForce } from '../../../model/state.ts';
 import type { DesiredStage, DoWant, Want } from '../../../model/want.ts';
-import { noteStage, sideStage } from '../../common/desired-stage.ts';
+import { sideStage } from '../../common/desired-stage.ts';
 import { uuidOf } from '../datadir/desired/scratch.ts';
 import type { Marker } from '../datadir/marker.ts';
 import { command, evenFull, evenPaused, note, waitFor, write } from '../desired/steps.ts';
 import { dialects } from '../dialect/index.ts';
 import { selectErrant } from '../gtid/select.ts';
-import { ariaLogNote, rollbackNote, savedNote } from '../notes.ts';
+import { rollbackNote, savedNote } from '../notes.ts';
 import type { DialectName, Observed } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
 import { identityWants } from '../replication/desired/server-id.ts';
@@ -19,7 +18,6 @@ import { type CrashDecision, decideCrash, type Tail } from './crash.ts';
 import { findingNote } from './finding.ts';
 import { recoveryFile, recoveryVariable, restartHoldFile } from './restart-script.ts';
 import { savedPath, saveEffect, saveWant } from './unacknowledged.ts';
-import { queueingMs } from './unlogged.ts';
 
 type Input = ProfileInput<MysqlOptions>;
 
@@ -95,14 +93,6 @@ const forgetWants = (
     ? [note(stage, 'over', { notes: rollbackNote(service).clear() }, 'crash recovery has ended')]
     : [];
 
-/** A log that is written all the time is not noted: a crash then leads to a copy anyway. */
-const ariaLogStages = ({ service }: Input, facts: Facts, { ariaLog }: Observed): readonly DesiredStage[] => {
-  if (ariaLog === undefined || Math.abs(facts.at.wall - ariaLog.changedAt) < queueingMs) return [];
-  const notes = ariaLogNote(service).write({ ...ariaLog, boot: facts.host.bootId });
-  const because = "after a power loss, this tells whether MariaDB's accounts or routines had just changed";
-  return isNoted(facts.state, notes) ? [] : [noteStage(service, 'aria-log', notes, because)];
-};
-
 export const rollbackStages = (input: Input, facts: Facts, observed: Observed): readonly DesiredStage[] => {
   const { service } = input;
   const decision = decideCrash(input, facts, observed);
@@ -121,7 +111,6 @@ export const rollbackStages = (input: Input, facts: Facts, observed: Observed): 
         ? prepareWants(prepare, input, facts, observed, decision)
         : forgetWants(prepare, input, facts, observed),
     ),
-    ...ariaLogStages(input, facts, observed),
   ];
 };
 

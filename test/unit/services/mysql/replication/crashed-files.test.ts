@@ -16,12 +16,12 @@ import type { ServicePorts } from '../../../../../src/engine/profile/profile.ts'
 import { diskFiles } from '../../../../../src/host/files/disk.ts';
 import type { JsonObject } from '../../../../../src/model/json.ts';
 import { known, unknown } from '../../../../../src/model/reading.ts';
+import { mysqlProfile } from '../../../../../src/services/mysql/index.ts';
 import { observeCrash } from '../../../../../src/services/mysql/rejoin/observe-crash.ts';
 import { restartHoldFile } from '../../../../../src/services/mysql/rejoin/restart-script.ts';
-import { rollbackStages } from '../../../../../src/services/mysql/rejoin/rollback.ts';
 import { saveCommand } from '../../../../../src/services/mysql/rejoin/unacknowledged.ts';
 import * as by from '../../../../support/builders/mysql.ts';
-import { inputOf, stepOf } from '../../../../support/builders/mysql-stages.ts';
+import { inputOf } from '../../../../support/builders/mysql-stages.ts';
 import { failedOver, opened, returning } from '../../../../support/builders/rejoin.ts';
 import { listOf, magic, other } from '../../../../support/data/binlog.ts';
 
@@ -91,9 +91,7 @@ describe("after a power loss, which has left Aria's log its old time", () => {
     const input = inputOf({ datadir: '/data' });
     const running = { ...by.observed('i-2'), datadir };
     const observed = { ...running, ...(await observeCrash(input, before, ports, running)) };
-    const wants = rollbackStages(input, before, observed).flatMap((stage) => stage.wants);
-    const { notes } = stepOf(wants, 'mysql.aria-log') as unknown as { notes: Record<string, JsonObject> };
-    return notes;
+    return mysqlProfile.primary?.readings?.(input, before, observed) as unknown as Record<string, JsonObject>;
   };
   const tailWith = (notes: Record<string, JsonObject>) =>
     expect.poll(async () => (await crashAt(0, { state: { notes } }))?.tail, { timeout: 30_000 });
