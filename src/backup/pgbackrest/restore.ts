@@ -218,7 +218,8 @@ export const readAll = async (work: Work, at: Socket): Promise<{ readonly tables
   );
   let tables = 0;
   for (const name of JSON.parse(names) as readonly string[]) {
-    await client(work, at, ['pg_dump', '--no-sync', '--file=/dev/null'], name);
+    // SQL_ASCII converts nothing. Another encoding may lack a character that the database has.
+    await client(work, at, ['pg_dump', '--no-sync', '--encoding=SQL_ASCII', '--file=/dev/null'], name);
     tables += Number(await ask(work, at, 'SELECT count(*) FROM pg_stat_user_tables', name));
   }
   return { tables };

@@ -146,6 +146,7 @@ export const client = async (
     PGPORT: `${at.port}`,
     PGDATABASE: database,
     PGOPTIONS: options,
+    PGCLIENTENCODING: 'UTF8',
   };
   return (
     await outputOf(work, [await programOf(work, at.version, name), '--no-password', ...args], { env })
