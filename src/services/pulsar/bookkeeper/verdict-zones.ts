@@ -20,14 +20,15 @@ const countsOf = (
     all.length,
   ]);
 
-/** The members that hold a slot of this cluster's ZooKeeper. A group may have more hosts than that. */
+/** The members that hold a slot of this cluster's ZooKeeper. A group may have more hosts than that. One that its launch hook holds serves already. */
 export const ensembleMembers = (
   config: AgentConfig,
   facts: Pick<Facts, 'members' | 'roles' | 'peers'>,
 ): readonly Member[] => {
   const { servers } = serversOf(undefined, config, facts, []);
   return (lastKnown(facts.members)?.value.members ?? []).filter(
-    ({ lifecycle, address }) => lifecycle === 'active' && servers.some(({ host }) => host === address),
+    ({ lifecycle, address }) =>
+      ['active', 'joining'].includes(lifecycle) && servers.some(({ host }) => host === address),
   );
 };
 

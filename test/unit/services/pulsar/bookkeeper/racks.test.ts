@@ -95,3 +95,9 @@ it('counts only the hosts that hold a slot as servers of ZooKeeper', () => {
   const grown = facts(1, { members: known(list(members(1, 2, 3, 4)), instant(0)) });
   expect(ensembleMembers(by.input().config, grown).map(({ id }) => id)).toEqual(['i-1', 'i-2', 'i-3']);
 });
+
+it('counts the server of a host that its launch hook still holds', () => {
+  const launching = members(1, 2, 3).map((member) => ({ ...member, lifecycle: 'joining' as const }));
+  const formed = facts(1, { members: known(list(launching), instant(0)) });
+  expect(ensembleMembers(by.input().config, formed)).toHaveLength(3);
+});
