@@ -7,6 +7,7 @@ import { parse, stringify } from 'yaml';
 import type { Host } from '../../../lab/bed/index.ts';
 import { bridgeAddress } from '../../../lab/bed/netns.ts';
 import { type Cluster, idOf, layCluster, secretName, secrets } from '../../../lab/cluster/cluster.ts';
+import { allowOwn } from '../../../lab/cluster/policy.ts';
 import { stepsWith } from '../journey/steps.ts';
 import { type Requests, startClient } from './client.ts';
 import { pulsarImage, tagsOf, yaml } from './hosts.ts';
@@ -151,6 +152,7 @@ export const beginJourney = (name: string, first: (cluster: Cluster) => Promise<
       await aws.world.setZone(idOf(host), zones[at % zones.length] ?? '');
       await host.writeFile('/etc/hostkeel/agent.yaml', yamlOf(wanted));
     }
+    await allowOwn(aws, hosts, ['orders']);
     const brokers: readonly Host[] = hosts.slice(0, 2);
     journey = { cluster, brokers, hosts, wanted } as Journey;
   }, 1_800_000);
