@@ -30,7 +30,9 @@ export const mountOverlay = async (overlay: Overlay): Promise<void> => {
   assertPlain([...overlay.lower, overlay.upper, overlay.work, overlay.merged]);
   for (const directory of [overlay.upper, overlay.work, overlay.merged])
     mkdirSync(directory, { recursive: true });
-  await must(['mount', '-t', 'overlay', 'hostkeel', '-o', overlayOptions(overlay), overlay.merged]);
+  // Without redirect_dir, a directory of a lower layer cannot be renamed as on a disk, and mv copies it file by file.
+  const options = `${overlayOptions(overlay)},redirect_dir=on`;
+  await must(['mount', '-t', 'overlay', 'hostkeel', '-o', options, overlay.merged]);
 };
 
 /** With all that is mounted in it. */
