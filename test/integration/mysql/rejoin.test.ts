@@ -70,7 +70,10 @@ describe.each([
       const asRoot = argv.with(argv.indexOf('mysql'), 'root');
       return ['env', `PATH=${path}`, ...asRoot.map((word) => word.replace(stateDirectory, top))];
     };
-    lab = await startLab({ ...found, translate }, { durability: 'lossless' });
+    // A rebuild of data that may differ is refused unless a server could give a copy.
+    const plugin = dialect === 'mysql' ? ['--plugin-load-add=mysql_clone.so'] : [];
+    const server = (configPath: string) => [...found.server(configPath), ...plugin];
+    lab = await startLab({ ...found, translate, server }, { durability: 'lossless' });
     one = lab.host('i-1');
     two = lab.host('i-2');
     three = lab.host('i-3');
