@@ -41,6 +41,20 @@ def on_root_device(self):
 
 Instance.setup_defaults = on_root_device
 
+add_device = Instance.add_block_device
+
+
+def in_place_of_default(self, size, device_path, *args, **kwargs):
+    """For a launch template that maps the root device, moto keeps its default root too, and never detaches it."""
+    default = self.block_device_mapping.get(device_path)
+    if default is not None:
+        self.ec2_backend.detach_volume(default.volume_id, self.id, device_path)
+        self.ec2_backend.delete_volume(default.volume_id)
+    add_device(self, size, device_path, *args, **kwargs)
+
+
+Instance.add_block_device = in_place_of_default
+
 
 def register_as_asked(self):
     """moto keeps nothing of RegisterImage but name and description."""

@@ -96,8 +96,8 @@ describe("a volume's speed", { timeout }, () => {
     };
     expect(await reader.type('./cluster.sh speed')).toContain('is changed to 1000 MiB/s and 6000');
     expect(await speeds('/dev/sdf')).toEqual(hosts.map(() => '1000 6000'));
-    // Backups are verified there. moto attaches both the image's root and the template's under this name.
-    expect(new Set(await speeds('/dev/xvda'))).toEqual(new Set(['1000 4000']));
+    // Backups are verified there.
+    expect(await speeds('/dev/xvda')).toEqual(hosts.map(() => '1000 4000'));
     expect(await reader.type('./cluster.sh speed')).not.toContain('changed');
     expect(await reader.groups.hosts('orders')).toEqual(hosts);
   });
