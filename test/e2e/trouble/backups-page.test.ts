@@ -1,19 +1,24 @@
-/** The commands of docs/mysql/backups.md, typed in their order on a cluster. */
+/** The commands of docs/mysql/backups.md, typed in their order on a cluster, and those that read a kept volume. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { afterAll, expect, it } from 'vitest';
 import type { Aws } from '../../../lab/aws/index.ts';
 import type { Host } from '../../../lab/bed/index.ts';
 import { agentYaml, hurried } from '../../../lab/cluster/cluster.ts';
 import { agent, sql } from '../../../lab/cluster/look.ts';
+import { cluster, shareCluster } from '../../../lab/cluster/shared.ts';
 import { sharedDisk } from '../../../lab/cluster/shared-disk.ts';
 import { primaryHostOf, settledCluster, untilStreamed } from '../../../lab/cluster/standing.ts';
 import type { BackupReport } from '../../../src/backup/report/backup.ts';
 import { nextSecond } from '../../support/data/backed.ts';
 
-const page = readFileSync(join(import.meta.dirname, '../../../docs/mysql/backups.md'), 'utf8');
+const page = (name: string): string =>
+  readFileSync(join(import.meta.dirname, '../../../docs/mysql', name), 'utf8');
 /** Commands are indented, and all else that is shown is fenced. */
-const commands = page.replaceAll(/```.*?```/gs, '').match(/^ {4}\S.*/gm) ?? [];
+const commands =
+  page('backups.md')
+    .replaceAll(/```.*?```/gs, '')
+    .match(/^ {4}\S.*/gm) ?? [];
 
 const options = '{ backup: { target: /srv/backups, logs: 1m } }';
 const yaml = hurried(
@@ -21,17 +26,16 @@ const yaml = hurried(
   'discovery: 5s',
 );
 
+const disk = sharedDisk('/srv/backups');
+const prepare = async (host: Host, aws: Aws): Promise<void> => {
+  await disk.mountOn(host, aws);
+  await host.writeFile('/root/key', 'a key\n');
+};
+
+shareCluster(() => settledCluster({ name: 'backups-page', yamlAtBoot: yaml, prepare }));
+afterAll(() => disk.remove(), 120_000);
+
 it('every command of the page works, and a client gets its rows back', async () => {
-  const disk = sharedDisk('/srv/backups');
-  const prepare = async (host: Host, aws: Aws): Promise<void> => {
-    await disk.mountOn(host, aws);
-    await host.writeFile('/root/key', 'a key\n');
-  };
-  const cluster = await settledCluster({ name: 'backups-page', yamlAtBoot: yaml, prepare });
-  onTestFinished(async () => {
-    await disk.remove();
-    await cluster.down();
-  }, 120_000);
   const { hosts } = cluster;
   await sql(
     await primaryHostOf(hosts),
@@ -67,3 +71,24 @@ it('every command of the page works, and a client gets its rows back', async () 
   // Rows and tables: the table beside the emptied one, then in its place, then with another, then the rewind.
   expect(seen).toEqual(['0\t3', '10\t4', '10\t6', '10\t2']);
 }, 1_200_000);
+
+it('the commands of docs/mysql/operations.md read the rows of a host that lost power', async () => {
+  const primary = await primaryHostOf(cluster.hosts);
+  await sql(
+    primary,
+    `CREATE TABLE shop.ledger (id INT PRIMARY KEY, note CHAR(36));
+    INSERT INTO shop.ledger SELECT seq, UUID() FROM shop.seq_1_to_2000`,
+  );
+
+  await primary.pullPlug();
+  await primary.disable('hostkeel.service');
+  await primary.boot();
+  const typed = (page('operations.md').match(/^ {4}sudo .*\/var\/tmp\/kept.*/gm) ?? [])
+    .join('\n')
+    .replaceAll('sudo ', '');
+  await primary.run(['sh', '-ec', `mount --bind -o ro /var/lib/mysql /mnt\n${typed}`], {
+    cwd: '/root',
+    timeoutMs: 120_000,
+  });
+  expect(await primary.readFile('/root/shop.sql')).toContain("(2000,'");
+}, 600_000);

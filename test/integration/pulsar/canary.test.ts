@@ -1,9 +1,11 @@
-/** A broker's canary fails: because its ledgers are lost, or because the broker refuses it. */
+/** A broker's canary under settings that restrict clients, when its ledgers are lost, and when the broker refuses it. */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import type { JsonObject } from '../../../src/model/json.ts';
 import { startCluster } from '../../support/pulsar/cluster.ts';
 import { pulsarHome } from '../../support/pulsar/distribution.ts';
+import { brokers, eventually } from '../../support/pulsar/forced.ts';
 import { brokerSettings } from '../../support/pulsar/frugal.ts';
 import { hasPassed } from '../../support/pulsar/gate.ts';
 import type { LabHost } from '../../support/pulsar/host.ts';
@@ -39,6 +41,32 @@ const untilPassedAgain = (host: LabHost): Promise<void> => {
   const { starts } = host.service('broker');
   return lab.until('it has passed', () => host.service('broker').starts > starts && hasPassed(host), limitMs);
 };
+
+const restrictions: readonly JsonObject[] = [
+  { allowAutoTopicCreation: false, allowAutoSubscriptionCreation: false, isSchemaValidationEnforced: true },
+  {
+    allowAutoTopicCreationType: 'partitioned',
+    brokerDeduplicationEnabled: true,
+    subscriptionTypesEnabled: 'Shared',
+  },
+  { allowAutoTopicCreation: false, systemTopicEnabled: false, topicLevelPoliciesEnabled: false },
+  { encryptionRequireOnProducer: true },
+  {},
+];
+
+it.each(restrictions.map((settings, at) => [settings, at] as const))(
+  'passes with the settings %j',
+  async (settings, at) => {
+    const host = lab.host(1);
+    // Another web port is another broker to Pulsar, whose topic does not exist yet.
+    const web_port = Number(host.config.services['broker']?.options['port']) + 30 + at;
+    host.configure('broker', { web_port, settings: { ...brokerSettings, ...settings } });
+    host.mayRestart = true;
+    await host.pass();
+    await eventually(host, brokers);
+  },
+  400_000,
+);
 
 it('gets a broker ready although the open ledgers and the schema of its canary are lost', async () => {
   const host = lab.host(1);
