@@ -179,15 +179,17 @@ const isListening = async (port: number, { lines }: ServicePorts, ctx: CallConte
   return !['refused', 'unreachable', 'unconnected'].includes(kind);
 };
 
-/** dpkg renames a new file over the program. systemd tells whole seconds, and a time in the future is a wrong clock's. */
+/** dpkg renames a new file over the program, and each start makes a new postmaster.pid. A time in the future is a wrong clock's. */
 const isProgramNewer = async (
   { bin }: Binaries,
-  startedAt: number | undefined,
+  data: string,
   now: number,
   files: Files,
 ): Promise<boolean> => {
-  const createdAt = (await files.createdAt(`${bin}/postgres`).catch(() => undefined)) ?? 0;
-  return startedAt !== undefined && createdAt > startedAt + 1_000 && createdAt < now;
+  const createdAt = async (path: string) => (await files.createdAt(path).catch(() => undefined)) ?? 0;
+  const installedAt = await createdAt(`${bin}/postgres`);
+  const startedAt = await createdAt(`${data}/postmaster.pid`);
+  return startedAt > 0 && installedAt > startedAt && installedAt < now;
 };
 
 export const observe = async (
@@ -234,7 +236,7 @@ export const observe = async (
     isUp &&
     !input.options.replication &&
     binaries !== undefined &&
-    (await isProgramNewer(binaries, lastKnown(unit)?.value.startedAt, at.wall, ports.files));
+    (await isProgramNewer(binaries, places.data, at.wall, ports.files));
   const absent = binaries && (await missingPreloads(input, binaries, ports, ctx));
   return {
     unit,
