@@ -109,6 +109,9 @@ export type StageEnding = StageResult | Pick<StageResult, 'result'>;
 /** The entry in `waitingFor` of a stage that depends on a waiting stage. */
 export const awaitedStage = (name: string): string => `stage ${name}`;
 
+/** The entry in `waitingFor` of a stage that does not go on by itself. */
+export const awaitedPerson = 'a person';
+
 /** The stages that wait for something of their own, not for another stage. */
 export const waitingStages = (stages: readonly StageResult[]): readonly StageResult[] =>
   stages.filter(

@@ -1,6 +1,6 @@
 /** Applies a pause to a plan. A paused agent reads and reports, but changes only what prevents two writable servers. */
 
-import type { Plan, PlannedStage } from '../../model/plan.ts';
+import { awaitedPerson, type Plan, type PlannedStage } from '../../model/plan.ts';
 import { type PauseRecord, pauseInForce } from '../../model/state.ts';
 import type { Step } from '../../model/step.ts';
 import type { Instant } from '../../model/time.ts';
@@ -19,7 +19,7 @@ export const heldBy = (stage: PlannedStage, because: string, until = 'agent resu
     steps: kept,
     pending: [...stage.pending, ...waiting.map((step) => ({ subject: step.id, because }))],
     // The stage may be waiting for one of the held steps. A barrier keeps its timeout from running meanwhile.
-    stop: { kind: 'wait', scope: 'barrier', until, for: ['a person'], because },
+    stop: { kind: 'wait', scope: 'barrier', until, for: [awaitedPerson], because },
   };
 };
 

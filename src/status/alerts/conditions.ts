@@ -165,7 +165,7 @@ const losses = (view: HostView): readonly Condition[] => {
   });
 };
 
-/** How long a cluster may take from its first activation to its first commit. */
+/** How long a cluster may take from its first activation to its first commit, and a service may wait for its start. */
 const formingMs = 600_000;
 
 /** ZooKeeper's list of voters has the first members for good. Their successors hold the slots. */
@@ -174,6 +174,14 @@ const votersOf = ({ record, overview }: HostView): readonly { readonly instance:
   if (overview.writerless && holders.size > 0) return [...holders.values()];
   return (record && newestVoters(record))?.members ?? [];
 };
+
+/** A service that waits for its start is only degraded. If that lasts, as without its secret after a reboot, it is an outage. */
+const failingServices = ({ overview, verdicts, wall }: HostView): readonly string[] =>
+  (overview.services ?? []).flatMap(({ name, state, health, since = wall }) => {
+    const isOverdue = state === 'waiting' && wall - since > formingMs;
+    const failsCheck = verdicts?.some(({ service, outcome }) => service === name && outcome === 'fail');
+    return health === 'fail' || (isOverdue && failsCheck) ? [name] : [];
+  });
 
 const availability = (view: HostView): readonly Condition[] => {
   const { overview, record, self, answering } = view;
@@ -185,7 +193,7 @@ const availability = (view: HostView): readonly Condition[] => {
   const isRedundant =
     !alone && Math.max(voters.length, overview.writerless ? overview.members.length : 0) > 1;
   const isAtRisk = outcome === 'degraded' && survives !== undefined ? !survives : undefined;
-  const failing = overview.services?.filter(({ health }) => health === 'fail').map(({ name }) => name) ?? [];
+  const failing = failingServices(view);
   const remedy = 'agent status';
   const broken = new Set(
     overview.brokenPremises?.filter(({ accepted }) => !accepted).map(({ name }) => name),

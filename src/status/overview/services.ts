@@ -2,7 +2,7 @@
 
 import { counted } from '../../lib/style.ts';
 import type { OverviewService, Problem } from '../../model/overview.ts';
-import { awaitedStage, type StageResult } from '../../model/plan.ts';
+import { awaitedPerson, awaitedStage, type StageResult } from '../../model/plan.ts';
 import { earlyEndHint, forgetAfterMs } from '../../model/program.ts';
 import { noAction, runCycle } from '../../model/remedies.ts';
 import { isStarting, type UnitState } from '../../model/units.ts';
@@ -112,7 +112,9 @@ const ofWait = (
     .map(({ service }) => service);
   const isBehind = others.length > 0 && !others.includes(name);
   const waitsFor = [...new Set(isBehind ? others : stage.waitingFor)].join(', ');
-  const wait = unhealthy('waiting', 'degraded', `${stage.name} ${stage.reason}`, stage.remedy ?? goesOn);
+  const staysDown = state !== undefined && !isUp(state) && stage.waitingFor.includes(awaitedPerson);
+  const severity = staysDown ? 'fail' : 'degraded';
+  const wait = unhealthy('waiting', severity, `${stage.name} ${stage.reason}`, stage.remedy ?? goesOn);
   const problems = isBehind ? [] : wait.problems;
   if (!isUp(state)) return { ...wait, problems, since: stage.waitingSince, ...(waitsFor && { waitsFor }) };
   const isOwn = stage.waitingFor.some((awaited) => awaited === name || awaited === state?.name);

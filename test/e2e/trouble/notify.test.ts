@@ -152,6 +152,12 @@ describe('PostgreSQL without a cluster', { timeout: 600_000 }, () => {
     await host.writeFile('/etc/hostkeel/conf.d/notify.yaml', 'notify: { webhook: true, after: 2s }\n');
     await sh(host, 'systemctl reload hostkeel');
 
+    await sh(host, 'agent pause --reason test; systemctl stop hostkeel-db');
+    const stopped = await receiver.fires('down');
+    expect((await agent(host, 'status')).stdout).toContain('This host is down.');
+    await sh(host, 'agent resume');
+    await receiver.ends(stopped);
+
     await fill(host, '/srv/disk');
     await sh(
       host,
@@ -160,7 +166,7 @@ describe('PostgreSQL without a cluster', { timeout: 600_000 }, () => {
     const fired = [await receiver.fires('disk', { service: 'db' }), await receiver.fires('backup')];
     expect((await agent(host, 'status')).stdout).toMatch(/has only [\d.]+ % free/);
     await sh(host, 'systemctl stop hostkeel-db');
-    fired.push(await receiver.fires('down'));
+    fired.push(await receiver.fires('down', { id: stopped.id.replace(/-1$/, '-2') }));
 
     await sh(host, 'systemctl kill --signal=KILL hostkeel; rm /srv/disk/filler; chmod 755 /srv/backups');
     await vi.waitFor(() => sh(host, 'agent resume'), patiently);

@@ -121,6 +121,7 @@ export const serviceOverviews = (): readonly (readonly [string, Overview])[] => 
       { facts: { secrets: unknown('the credentials file /etc/hostkeel/secrets.json does not exist yet') } },
     ),
   ],
+  ['stopped-in-a-pause', servicesIn({ web: waits('waits until agent resume: paused by root', 'a person') })],
   [
     'dependency-failed',
     servicesIn({

@@ -46,6 +46,22 @@ it('replication that an error has stopped is worth an alert, unlike a stop on pu
   );
 });
 
+it('a service without a cluster is down once it has waited ten minutes for its start', () => {
+  const waiting = {
+    name: 'db',
+    profile: 'postgresql',
+    state: 'waiting',
+    health: 'degraded',
+    since: 0,
+  } as const;
+  const services = [{ ...waiting, checks: { passed: 0, all: 1 } }];
+  const overview = { ...overviewIn(), alone: true, outcome: 'degraded', services } as const;
+  const verdicts = [{ service: 'db', check: 'process', outcome: 'fail' } as Verdict];
+  expect(holding({ overview, verdicts, wall: 590_000 })).toEqual([]);
+  expect(holding({ overview, verdicts, wall: 610_000 })).toEqual(['down critical']);
+  expect(holding({ overview, verdicts: [], wall: 610_000 })).toEqual([]);
+});
+
 it('a cluster that forms is not down, and a single server has no redundancy to lose', () => {
   const overview = overviewIn();
   const forming = { served: false, overview: { ...overview, outcome: 'fail' } } as const;

@@ -10,6 +10,7 @@
 import type { ProfileInput } from '../../../../engine/profile/profile.ts';
 import { serverReport } from '../../../../failover/role/server-report.ts';
 import type { Facts } from '../../../../model/facts.ts';
+import { awaitedPerson } from '../../../../model/plan.ts';
 import { lastKnown } from '../../../../model/reading.ts';
 import { docPage } from '../../../../model/remedies.ts';
 import { describeText } from '../../../../model/secret.ts';
@@ -37,7 +38,7 @@ const whileReplica = (dialect: Dialect, { replication }: ServerState): Want | un
   waitFor(
     'barrier',
     'the server to adopt is no longer a replica',
-    ['a person'],
+    [awaitedPerson],
     `it is a replica of ${replication.host}: stop the writes there, let it catch up, then run here: ${dialect.resetReplication.map(describeText).join('; ')}`,
   );
 
@@ -57,14 +58,14 @@ const whileRunning = (
       return waitFor(
         'barrier',
         'only one host has data to adopt',
-        ['a person'],
+        [awaitedPerson],
         `${rival.instance} (${rival.address}) has adopted data, too: empty one of the two (${docPage('mysql/adopting')})`,
       );
     const how = isDown ? `stop the server at ${socket}` : `systemctl stop ${dialect.unit}`;
     const because = `the data in ${datadir} is adopted with a restart. When its clients can tolerate the downtime: ${how}`;
     return (
       whileReplica(dialect, server.value) ??
-      waitFor('barrier', 'the server to adopt is stopped', ['a person'], because)
+      waitFor('barrier', 'the server to adopt is stopped', [awaitedPerson], because)
     );
   }
   if (isDown) return undefined;
@@ -90,7 +91,7 @@ export const waitToAdopt = (
     : waitFor(
         'barrier',
         'the server to adopt has settings for a cluster',
-        ['a person'],
+        [awaitedPerson],
         `remove ${unfitLines.join(', ')}`,
       );
 };
