@@ -187,7 +187,7 @@ const availability = (view: HostView): readonly Condition[] => {
   const { overview, record, self, answering } = view;
   const { outcome, survives, alone } = overview;
   const hasFormed = record?.opened.some(({ at }) => view.wall - Date.parse(at) > formingMs);
-  if (!view.served && !hasFormed) return [];
+  if (!alone && !view.served && !hasFormed) return [];
   const voters = votersOf(view);
   const reached = voters.filter(({ instance }) => instance === self || answering.includes(instance)).length;
   const isRedundant =

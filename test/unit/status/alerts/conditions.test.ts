@@ -62,6 +62,13 @@ it('a service without a cluster is down once it has waited ten minutes for its s
   expect(holding({ overview, verdicts: [], wall: 610_000 })).toEqual([]);
 });
 
+it('a service without a cluster is down also if it has never served', () => {
+  const checks = { passed: 0, all: 1 };
+  const services = [{ name: 'db', profile: 'postgresql', state: 'failed', health: 'fail', checks }] as const;
+  const overview = { ...overviewIn(), alone: true, outcome: 'fail', services } as const;
+  expect(holding({ overview, record: undefined, served: false })).toEqual(['down critical']);
+});
+
 it('a cluster that forms is not down, and a single server has no redundancy to lose', () => {
   const overview = overviewIn();
   const forming = { served: false, overview: { ...overview, outcome: 'fail' } } as const;
