@@ -62,6 +62,12 @@ export const loginTests = (labOf: () => Lab, wordsOf: () => Words): void => {
     }
   };
 
+  const oneReceives = async (): Promise<void> => {
+    const replicas = labOf().hosts.slice(1);
+    const receivers = await Promise.all(replicas.map(async (host) => (await replicationOf(host))?.io));
+    expect(receivers).not.toEqual(['stopped', 'stopped']);
+  };
+
   it("admit the agent's accounts only with a member's certificate", async () => {
     await settle();
     const stranger = memberOf('billing', primary().dir, [primary().address]).tls;
@@ -109,10 +115,7 @@ export const loginTests = (labOf: () => Lab, wordsOf: () => Words): void => {
       (...logins: Login[]) =>
       async () => {
         for (const host of lab.hosts) for (const login of logins) await asMember(host, login);
-        const receivers = await Promise.all(
-          lab.hosts.slice(1).map(async (host) => (await replicationOf(host))?.io),
-        );
-        expect(receivers).not.toEqual(['stopped', 'stopped']);
+        await oneReceives();
       };
     const isPending = () =>
       lab.hosts.map(({ id }) => serviceReport.anyAge(lab.world.published.get(id), 'mysql').keysPending);
@@ -153,7 +156,7 @@ export const loginTests = (labOf: () => Lab, wordsOf: () => Words): void => {
     for (const host of lab.hosts) expect(await users(host)).toEqual(['copier', 'orchestrator', 'theirs']);
     await expect(logIn(primary(), ['copier', 'c'])).rejects.toThrow(/Access denied/);
     store(lab, {});
-    await settle();
+    await settle(oneReceives);
     for (const host of lab.hosts)
       expect(await users(host)).toEqual(['monitor', 'orchestrator', 'replication', 'theirs']);
   });

@@ -91,10 +91,17 @@ export const unusedLogins = ({ input, facts, present }: RoleContext): readonly L
       !membersOf(facts).some((member) => mayUse(member, input.service, username)),
   );
 
+/** During a rotation the account has both passwords. A replaced account stays until no member uses it. */
+const isOldLoginValid = ({ facts, present }: Pick<RoleContext, 'facts' | 'present'>): boolean => {
+  const credentials = lastKnown(facts.secrets)?.value.credentials ?? {};
+  const isRenamed = credentials['replication']?.username !== present.server.replication?.user;
+  return isRenamed || credentials['replication-other'] !== undefined;
+};
+
 /** While both logins are valid, replicas change theirs one at a time, so that another acknowledges the commits. */
 export const waitsToSwitch = ({ input: { service }, facts, present }: RoleContext): boolean =>
   present.server.replication?.io === 'running' &&
-  lastKnown(facts.secrets)?.value.credentials['replication-other'] !== undefined &&
+  isOldLoginValid({ facts, present }) &&
   facts.peers.some(
     (peer) =>
       loginsReport.anyAge(peer.status, service).logins?.switches === true &&
