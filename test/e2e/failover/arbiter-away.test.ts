@@ -76,6 +76,7 @@ it('a recovery of a writable primary moves nothing, and blocks no later takeover
   const { writer, target } = await castOf(cluster);
   const before = await topEpoch(cluster.aws);
   const load = await startLoad(cluster);
+  await untilTopologyIs(cluster, writer);
   await expect(orderOfLeader(cluster.hosts, 'force-master-failover/orders')).rejects.toThrow();
   const audit = async () => (await orchestratorApi(writer, 'audit-recovery')) as { Acknowledged: boolean }[];
   await until(
@@ -85,6 +86,7 @@ it('a recovery of a writable primary moves nothing, and blocks no later takeover
   );
   expect(await topEpoch(cluster.aws)).toEqual(before);
   expect(await pauseSince(load, 0, writer, 'a late recovery')).toBeLessThan(3_000);
+  await untilTopologyIs(cluster, writer);
   // Orchestrator answers with an error if the old primary's agent has repointed that server first.
   const takeover = `graceful-master-takeover-auto/orders/${target.address}/3306`;
   await orderOfLeader(cluster.hosts, takeover).catch((error) =>
