@@ -63,7 +63,7 @@ it.each(restrictions.map((settings, at) => [settings, at] as const))(
     host.configure('broker', { web_port, settings: { ...brokerSettings, ...settings } });
     host.mayRestart = true;
     await host.pass();
-    await eventually(host, brokers);
+    await eventually(host, brokers, { storage: 'pass: 1 writable bookie' });
   },
   400_000,
 );
