@@ -13,7 +13,8 @@ import { replicating } from '../../../support/builders/mysql-stages.ts';
 import { until } from '../../../support/mysql/ask.ts';
 import { sqlPort } from '../../../support/mysql/host.ts';
 import { attach, type Pair } from '../../../support/mysql/semi-sync-pair.ts';
-import { insert, type SemiSyncServer } from '../../../support/mysql/semi-sync-server.ts';
+import { awaitingAck, insert, type SemiSyncServer } from '../../../support/mysql/semi-sync-server.ts';
+import { words } from '../../../support/mysql/words.ts';
 
 /** `begun`: the primary, during a takeover. */
 type Part = 'from' | 'to' | 'begun';
@@ -40,8 +41,10 @@ const ask = async (server: SemiSyncServer, as: Part) => {
 
 const foundOn = async (server: SemiSyncServer, as: Part) => (await ask(server, as))?.found;
 
-const force = async (server: SemiSyncServer, as: Part): Promise<void> => {
+/** `meanwhile` runs between the look and the kills. */
+const force = async (server: SemiSyncServer, as: Part, meanwhile?: () => Promise<void>): Promise<void> => {
   const blockers = await ask(server, as);
+  await meanwhile?.();
   const input = { service: 'mysql', options: optionsSchema.parse({}), config: by.config() };
   const observed = { ...by.observed('i-1'), dialect: server.dialect, ...(blockers && { blockers }) };
   const [want] = unblockStages(input, observed)[0]?.wants ?? [];
@@ -70,14 +73,30 @@ export const blockersTests = (pair: Pair): void => {
     ['LOCK TABLES app.t WRITE', true, /has locked app\.t$/],
     ['LOCK TABLES app.t READ', false, /has locked app\.t$/],
     ['FLUSH TABLES WITH READ LOCK', false, /has locked all tables$/],
-  ])('names %s before a switchover, and --force ends it', async (statement, blocksPrimary, words) => {
+  ])('names %s before a switchover, and --force ends it', async (statement, blocksPrimary, named) => {
     const { server, client } = await prepared();
     expect(await foundOn(server, 'to')).toEqual([]);
     expect(await client.run(statement)).toBe('ok');
-    expect(await foundOn(server, 'to')).toEqual([expect.stringMatching(words)]);
-    expect(await foundOn(server, 'from')).toEqual(blocksPrimary ? [expect.stringMatching(words)] : []);
+    expect(await foundOn(server, 'to')).toEqual([expect.stringMatching(named)]);
+    expect(await foundOn(server, 'from')).toEqual(blocksPrimary ? [expect.stringMatching(named)] : []);
     await force(server, 'to');
     expect(await client.run('DO 0')).toBe('error');
+  });
+
+  it('--force spares an idle client whose commit has begun to wait for a replica', async () => {
+    const { server, client } = await prepared();
+    await server.run('CREATE TABLE IF NOT EXISTS app.aside (a INT PRIMARY KEY)');
+    expect(await client.run('LOCK TABLES app.aside WRITE')).toBe('ok');
+    const bystander = await server.connect('app');
+    await pair.replica.run(words[server.dialect].stop);
+    let commit: Promise<string> | undefined;
+    await force(server, 'from', async () => {
+      commit = bystander.run(insert);
+      await server.threads(1, awaitingAck);
+    });
+    expect(await client.run('DO 0')).toBe('error');
+    await attach(pair);
+    expect(await commit).toBe('ok');
   });
 
   it('names a long write before a switchover, without its text, and no long read', async () => {

@@ -9,12 +9,22 @@ import type { Blocking, DialectName, Observed } from '../../observed.ts';
 import type { MysqlOptions } from '../../options.ts';
 import type { RoleContext } from './context.ts';
 
+/**
+ * MariaDB's list has bystanders, which were idle or reading. One that has gone on to write is spared: the kill would end its wait for
+ * a replica, and the other commits of its group would be answered with OK.
+ */
+const isNotCommitting = (id: number): string => `NOT @@global.rpl_semi_sync_master_enabled OR EXISTS (
+  SELECT 1 FROM information_schema.processlist WHERE id = ${id}
+    AND (command = 'Sleep' OR ((time >= 1 OR info REGEXP '^SELECT') AND state NOT REGEXP 'semi-sync|commit')))`;
+
 const kills = (dialect: DialectName, what: 'QUERY' | 'CONNECTION', { connections }: Blocking): Text[] => {
-  // MariaDB's list has bystanders, of which some may have left by now.
-  const killOf = (id: number): string =>
-    dialect === 'mariadb'
-      ? `BEGIN NOT ATOMIC DECLARE CONTINUE HANDLER FOR 1094 BEGIN END; KILL ${what} ${id}; END`
-      : `KILL ${what} ${id}`;
+  const killOf = (id: number): string => {
+    const kill = `KILL ${what} ${id}`;
+    if (dialect === 'mysql') return kill;
+    const guarded = what === 'QUERY' ? kill : `IF ${isNotCommitting(id)} THEN ${kill}; END IF`;
+    // The client may have left by now.
+    return `BEGIN NOT ATOMIC DECLARE CONTINUE HANDLER FOR 1094 BEGIN END; ${guarded}; END`;
+  };
   return ["SET SESSION sql_mode = ''", ...connections.map(killOf)].map((one) => [one]);
 };
 
