@@ -26,12 +26,17 @@ const backups = async () =>
 const archived = async (): Promise<readonly string[]> =>
   (await primary.run(['sh', '-c', 'ls -dtr /srv/backups/*/logs/*/2*-*'])).trim().split('\n');
 
+const archive = (): Promise<void> =>
+  vi.waitFor(async () => {
+    const { code, stdout, stderr } = await agent(primary, 'backup', 'logs', '--here');
+    expect(code, stdout + stderr).toBe(0);
+  }, patiently);
+
 /** Inserts a row, and returns the folders that were archived for it. */
 const archiveRow = async (id: number): Promise<readonly string[]> => {
   const before = await archived().catch((): readonly string[] => []);
   await sql(primary, `INSERT INTO shop.orders VALUES (${id})`);
-  const archive = async () => expect((await agent(primary, 'backup', 'logs', '--here')).code).toBe(0);
-  await vi.waitFor(archive, patiently);
+  await archive();
   return (await archived()).filter((folder) => !before.includes(folder));
 };
 
@@ -74,6 +79,8 @@ it('starts a backup for a gap that no member can fill', async () => {
   const before = await archived();
   await archiveRow(4);
   await untilStreamed(cluster.hosts, 'before the purge');
+  // That has written a row too. The gap is made later, by the loss of these logs.
+  await archive();
   for (const host of cluster.hosts) {
     const [file] = (await sql(host, 'FLUSH LOCAL BINARY LOGS; SHOW MASTER STATUS')).split('\t');
     const oldest = async () =>
