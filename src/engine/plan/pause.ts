@@ -10,7 +10,12 @@ import type { DesiredStage } from '../../model/want.ts';
 export const mayWait = (step: Step): boolean => step.evenPaused !== true;
 
 /** The stage with every step that may wait turned into a pending one. */
-export const heldBy = (stage: PlannedStage, because: string, until = 'agent resume'): PlannedStage => {
+export const heldBy = (
+  stage: PlannedStage,
+  because: string,
+  until: string,
+  remedy?: string,
+): PlannedStage => {
   const kept = stage.steps.filter((step) => !mayWait(step));
   const waiting = stage.steps.filter(mayWait);
   if (waiting.length === 0) return stage;
@@ -19,7 +24,7 @@ export const heldBy = (stage: PlannedStage, because: string, until = 'agent resu
     steps: kept,
     pending: [...stage.pending, ...waiting.map((step) => ({ subject: step.id, because }))],
     // The stage may be waiting for one of the held steps. A barrier keeps its timeout from running meanwhile.
-    stop: { kind: 'wait', scope: 'barrier', until, for: [awaitedPerson], because },
+    stop: { kind: 'wait', scope: 'barrier', until, for: [awaitedPerson], because, ...(remedy && { remedy }) },
   };
 };
 
@@ -36,7 +41,8 @@ export const heldByPause = (plan: Plan, pause: PauseRecord | undefined, at: Inst
   const inForce = pauseInForce(pause, at);
   if (inForce === undefined) return plan;
   const because = `paused by ${inForce.by}: ${inForce.reason}`;
-  return { stages: plan.stages.map((stage) => heldBy(stage, because)) };
+  const resume = 'agent resume';
+  return { stages: plan.stages.map((stage) => heldBy(stage, because, resume, resume)) };
 };
 
 /** Holds all stages but the role stages during a shutdown. Units cannot start then, which would look like bad new settings. */

@@ -101,6 +101,9 @@ const waits = (reason: string, ...waitingFor: string[]): Forced => ({
   check: refused,
 });
 
+const held = waits('waits until agent resume: paused by root', 'a person');
+const heldByPause: Forced = { ...held, stage: { ...held.stage, remedy: 'agent resume' } };
+
 const left = (record: Partial<ServiceRecord>): Around => {
   const queue = { dependsOn: [], units: [], files: [], folders: [], data: [], found: [], ...record };
   return { records: { queue } };
@@ -121,7 +124,7 @@ export const serviceOverviews = (): readonly (readonly [string, Overview])[] => 
       { facts: { secrets: unknown('the credentials file /etc/hostkeel/secrets.json does not exist yet') } },
     ),
   ],
-  ['stopped-in-a-pause', servicesIn({ web: waits('waits until agent resume: paused by root', 'a person') })],
+  ['stopped-in-a-pause', servicesIn({ web: heldByPause })],
   [
     'dependency-failed',
     servicesIn({

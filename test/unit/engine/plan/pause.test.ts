@@ -40,6 +40,11 @@ describe('a pause', () => {
     expect(held?.stop).toMatchObject({ kind: 'wait', scope: 'barrier', until: 'agent resume' });
   });
 
+  it('gives its end as the remedy of what it holds back', () => {
+    const [held] = heldByPause(plan([step('a.service')]), pause, at(2_000)).stages;
+    expect(held?.stop).toMatchObject({ remedy: 'agent resume' });
+  });
+
   it('lets through what is marked for it', () => {
     const closing = step('a.service', { evenPaused: true });
     const [held] = heldByPause(plan([closing, step('b.service')]), pause, at(2_000)).stages;
