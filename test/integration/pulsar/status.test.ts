@@ -89,7 +89,8 @@ describe('status', { timeout: 600_000 }, () => {
         `pulsar-admin topics delete --force persistent://${name}/__change_events`,
       );
       await admin(first, 'DELETE', `${events}?force=true`);
-      expect(await experience(`${name}/orders`)).toBe(served);
+      // A reader that the broker has opened before holds all loads until its request times out.
+      await expect.poll(() => experience(`${name}/orders`), { timeout: 150_000 }).toBe(served);
       await untilWell();
     },
   );

@@ -54,7 +54,7 @@ const evaluateFindings = (
 const stuckRemedy = ({ topic, isLost }: Stuck): string => {
   if (!holdsPolicies(topic))
     return 'unload it: pulsar-admin topics unload TOPIC; if it stays unreadable, that ledger is lost or its bookies are down';
-  const recreate = `pulsar-admin topics delete --force ${topic} drops the policies of single topics there; first give the namespace a retention that covers theirs, and afterwards set them again`;
+  const recreate = `pulsar-admin topics delete --force ${topic} drops the policies of single topics there; first give the namespace a retention that covers theirs, and afterwards set them again; its topics can take a minute to load`;
   return isLost
     ? recreate
     : `bring back any bookie that is down or slow; only if that ledger is lost, ${recreate}`;
