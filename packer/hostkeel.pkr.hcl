@@ -127,7 +127,8 @@ locals {
   ]
   # Tags are made before the machine is there, so nobody can ask its agent. The specification declares its server and its
   # collation, and `agent image tags` ends the build if the machine has others.
-  declared  = try(yamldecode(file(abspath(local.specification))).tags, {})
+  # The file is read outside of try(): Packer may evaluate locals in any order, and relies on an error to come back later.
+  declared  = [for text in [file(abspath(local.specification))] : try(yamldecode(text).tags, {})][0]
   rolled_by = ["hostkeel:server", "hostkeel:collation", "hostkeel:release"]
   untagged  = "echo 'the image gets no tags hostkeel:version and hostkeel:sbom: packages has no hostkeel* with its .cdx.json beside it; its agent is'; agent version"
   tags = merge(

@@ -19,15 +19,21 @@ beforeEach(async () => {
 }, 300_000);
 afterEach(() => rmSync(room, { recursive: true, force: true }));
 
-const validate = (
+type Variables = { readonly [name: string]: string };
+
+const packer = (
+  command: readonly string[],
   folder: string,
-  variables: { readonly [name: string]: string } = {},
-  more: readonly string[] = [],
+  variables: Variables,
+  input = '',
 ): Promise<ExecResult> => {
   const given = Object.entries(variables).flatMap(([name, value]) => ['-var', `${name}=${value}`]);
   const env = { HOME: room, CHECKPOINT_DISABLE: '1', AWS_ACCESS_KEY_ID: 'x', AWS_SECRET_ACCESS_KEY: 'x' };
-  return run(['packer', 'validate', ...more, ...given, folder], { env });
+  return run(['packer', ...command, ...given, folder], { env, input });
 };
+
+const validate = (folder: string, variables: Variables = {}, more: readonly string[] = []) =>
+  packer(['validate', ...more], folder, variables);
 
 describe('the template for Packer 1.6', () => {
   const folder = join(templates, 'packer-1.6');
@@ -46,6 +52,13 @@ describe('the template for Packer 1.6', () => {
         said: '',
       });
     }
+  });
+
+  // Packer evaluates locals in a random order.
+  it("gives the image its specification's tags in every run", { repeats: 15 }, async () => {
+    const variables = { image: 'postgresql', distribution: 'debian-13', commit, region: 'eu-west-1' };
+    const { stdout } = await packer(['console'], folder, variables, 'local.tags["hostkeel:server"]\n');
+    expect(stdout.trim()).toBe('postgresql-17');
   });
 
   it.each([
