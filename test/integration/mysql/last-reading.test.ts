@@ -1,4 +1,5 @@
 /** What the fence learns of a commit that a client kills between its last reading and its SIGKILL, on a real MariaDB. */
+import { mkdtempSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { systemClock } from '../../../src/host/clock/system.ts';
@@ -18,7 +19,9 @@ it.for([
   ['a kill is ruled out if the commit still waits', false],
   ['a kill is not ruled out if the commit was answered after the reading', true],
 ] as const)('%s', { timeout: formingMs }, async ([, isKilled], { onTestFinished }) => {
-  const lab = await startLab(await mariadbPrograms());
+  // In /dev/shm, MariaDB writes its redo log through a mapping, which leaves the file's time as it is.
+  const onDisk = mkdtempSync('/var/tmp/hk-');
+  const lab = await startLab(await mariadbPrograms(), {}, undefined, onDisk);
   onTestFinished(() => lab.stop());
   lab.world.recoveries = [];
   await lab.settle(lab.hosts, formingMs);

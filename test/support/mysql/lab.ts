@@ -28,9 +28,9 @@ export const startLab = async (
   programs: Programs,
   options: JsonObject = {},
   ids: readonly string[] = three,
+  top = folderInMemory('hk-'),
 ): Promise<Lab> => {
   const place = await findPlace();
-  const top = folderInMemory('hk-');
   const address = (id: string): string => place.address(id.slice(2));
   const members: MemberList = {
     group: 'orders',
