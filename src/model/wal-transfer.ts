@@ -12,15 +12,31 @@ export const settledEnd = (newest: string, batch: string): string => {
 /** Each start of a server empties this folder, and no copy or backup takes it along. */
 const spoolIn = (directory: string): string => `${directory}/base/pgsql_tmp/pgsql_tmp.ahead`;
 
-/** The options with which `archive-get` fetches ahead of the replay in a directory. */
-export const fetchingAhead = (directory: string, workers: number): readonly string[] => [
-  `--pg1-path=${directory}`,
-  '--archive-async',
-  `--spool-path=${spoolIn(directory)}`,
-  `--lock-path=${spoolIn(directory)}`,
-  `--process-max=${workers}`,
-  `--archive-get-queue-max=${Math.max(128, 32 * workers)}MB`,
-];
+/** How long a replay waits for the process that fetches ahead, before it fetches a segment itself. */
+const aheadSeconds = 5;
+
+/**
+ * The `restore_command` of a replay in a directory. `quote` makes a word of the shell. Before pgBackRest 2.59 two processes that fetch
+ * ahead can race for their lock, and nobody fetches the loser's segment. So only a direct fetch may say that a file cannot be had.
+ */
+export const restoreCommand = (
+  pgbackrest: readonly string[],
+  directory: string,
+  workers: number,
+  quote = (word: string): string => word,
+): string => {
+  const get = (...options: readonly string[]): string =>
+    `${[...pgbackrest, `--pg1-path=${directory}`, ...options].map(quote).join(' ')} archive-get %f %p`;
+  const ahead = get(
+    '--archive-async',
+    `--archive-timeout=${aheadSeconds}`,
+    `--spool-path=${spoolIn(directory)}`,
+    `--lock-path=${spoolIn(directory)}`,
+    `--process-max=${workers}`,
+    `--archive-get-queue-max=${Math.max(128, 32 * workers)}MB`,
+  );
+  return `${ahead} >/dev/null 2>&1 || ${get()}`;
+};
 
 /** Ends the process that fetches ahead, which outlives the server. Arguments: the directory, and pgBackRest's command line. */
 export const endFetchingScript = `spool=${spoolIn('$1')}; shift

@@ -5,7 +5,7 @@ import { rm } from '../../host/files/guarded.ts';
 import { messageOf } from '../../lib/message.ts';
 import { showProgress, showSize } from '../../lib/quantity.ts';
 import { OperatorError } from '../../model/errors.ts';
-import { endFetchingScript, fetchingAhead } from '../../model/wal-transfer.ts';
+import { endFetchingScript, restoreCommand } from '../../model/wal-transfer.ts';
 import { makeDirectoryFor } from '../runner/scratch.ts';
 import { shareHere } from '../runner/share.ts';
 import { isAccessible } from '../runner/tool.ts';
@@ -77,12 +77,10 @@ const endFetching = ({ repository, directory }: Restore): Promise<unknown> =>
 
 const settingsOf = (restore: Restore, workers: number): Settings => {
   const { repository, directory, tablespaces } = restore;
-  const get = [...pgbackrestOf(repository), ...fetchingAhead(directory, workers), 'archive-get']
-    .map(quoted)
-    .join(' ');
+  const get = restoreCommand(pgbackrestOf(repository), directory, workers, quoted);
   return {
     // The server takes any exit code up to 125 for the end of the archive. pgBackRest means that only by 1.
-    restore_command: `${get} %f "%p"; code=$?; [ $code -le 1 ] || code=255; exit $code`,
+    restore_command: `${get}; code=$?; [ $code -le 1 ] || code=255; exit $code`,
     ...targetOf(restore),
     ...(tablespaces === undefined && keepingWal),
   };

@@ -1,5 +1,5 @@
 /** WAL that is pushed in batches and fetched ahead, and old data that fetches only what differs, on real servers. */
-import { chmodSync, globSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, globSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
 import { ensurePackages } from '../../../lab/apt.ts';
@@ -153,6 +153,26 @@ describe('old data', { timeout: 300_000 }, () => {
     expect(await fill(a, b)).toBeLessThan(whole / 3);
     rmSync(join(a.home, 'data'), { recursive: true });
     expect(await fill(a, b)).toBeGreaterThan(whole * 0.9);
+  });
+
+  it('replays the whole archive although the process that fetches ahead dies, as it does when it loses its lock', async () => {
+    const { a, b } = await startArchivingServers();
+    await backUp(a);
+    await b.kill();
+    await a.sql('CREATE TABLE public.t ()');
+    await archiveNow(a.work);
+    // pgBackRest starts that process by the name under which it was called.
+    const dying = `#!/bin/bash
+[[ $* != *archive-get:async* ]] || exec touch ${b.home}/died
+exec -a pgbackrest /usr/bin/pgbackrest "$@"
+`;
+    writeFileSync(join(b.home, 'pgbackrest'), dying, { mode: 0o755 });
+    const { repository } = b.work;
+    const { bin = '', datadir } = repository.server;
+    const argv = ['bash', '-c', restoreScript(repository, 2), 'fill', bin, `host=${a.home}`, datadir];
+    const env = { PATH: `${b.home}:/usr/bin:/bin` };
+    expect(await runAsServer(b.work, argv, { env })).toMatchObject({ code: 0, stderr: '' });
+    expect(existsSync(join(b.home, 'died'))).toBe(true);
   });
 
   it('is not mended from a backup whose replay would take longer than a copy', async () => {

@@ -3,7 +3,7 @@ import { shellWord } from '../../../lib/shell.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { Repository } from '../../../model/repository.ts';
 import { transferShare } from '../../../model/transfer.ts';
-import { endFetchingScript, fetchingAhead } from '../../../model/wal-transfer.ts';
+import { endFetchingScript, restoreCommand } from '../../../model/wal-transfer.ts';
 import type { Want } from '../../../model/want.ts';
 import { textFile } from '../../common/desired-files.ts';
 import type { Input } from '../options.ts';
@@ -76,9 +76,10 @@ sh -c ${shellWord(writeBehindScript)} sh "$into" \\
   --log-level-console=detail | while read -r line; do
   [[ ! $line =~ ', '([0-9]+)[.0-9]*'%)' ]] || ((BASH_REMATCH[1] == percent)) || echo "$((total * (percent = BASH_REMATCH[1]) / 100))/$total kB fetched"
 done >"$progress"
+# At the archive's end the server logs that it waits, but only if its last try took less than the interval between two.
 exec 3< <(exec "$bin/postgres" -D "$into" --listen_addresses= -k ${server.socketDirectory} -p ${server.port} \\
   --ssl=off --hot_standby=off --archive_mode=off --primary_conninfo= --recovery_target_timeline="$timeline" \\
-  --restore_command="$backrest ${fetchingAhead('$into', workers).join(' ')} archive-get %f %p" \\
+  --restore_command="${restoreCommand(['$backrest'], '$into', workers)}" --wal_retrieve_retry_interval=1h \\
   --logging_collector=off --log_destination=stderr --log_min_messages=log --lc_messages=C 2>&1)
 standby=$!
 while read -r -u 3 line; do
