@@ -45,10 +45,19 @@ const entries = async (processes: Processes, filter: readonly string[], ctx: Cal
   return stdout.split('\n').flatMap(decode);
 };
 
+/** systemd's entries about the unit. A busy journal stores a start later than systemd reports it, and `--sync` waits for that. */
+const entriesUpTo = async (processes: Processes, unit: string, invocation: string, ctx: CallContext) => {
+  const read = () => entries(processes, [`--lines=${mostEntries}`, '_PID=1', `UNIT=${unit}`], ctx);
+  const stored = await read();
+  if (stored.some((entry) => entry.invocation === invocation)) return stored;
+  await processes.run(['journalctl', '--sync'], {}, ctx);
+  return read();
+};
+
 export const endBeforeBy =
   (processes: Processes): NonNullable<Units['endBefore']> =>
   async (unit, invocation, ctx) => {
-    const bySystemd = await entries(processes, [`--lines=${mostEntries}`, '_PID=1', `UNIT=${unit}`], ctx);
+    const bySystemd = await entriesUpTo(processes, unit, invocation, ctx);
     const start = bySystemd.find((entry) => entry.invocation === invocation);
     if (start === undefined) return undefined;
     const earlier = bySystemd.slice(0, bySystemd.indexOf(start)).filter((entry) => entry.invocation !== '');

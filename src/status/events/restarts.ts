@@ -32,8 +32,8 @@ const reasonOf = ({ result, isBeforeBoot }: UnitEnd): Reason => {
     : { cause: 'stopped', text: 'it had been stopped in order' };
 };
 
-const fenceReason = ({ cause }: FenceMark, { result }: UnitEnd): Reason => {
-  const ended = result === 'signal' ? 'killed' : 'stopped';
+const fenceReason = ({ cause }: FenceMark, isKilled: boolean): Reason => {
+  const ended = isKilled ? 'killed' : 'stopped';
   const reasons: { readonly [K in FenceCause]: Reason } = {
     switchover: { cause: 'switchover', text: `its agent had ${ended} it for a switchover` },
     fence: { cause: 'fence', text: `its agent had ${ended} it to keep it from taking writes` },
@@ -69,9 +69,12 @@ export interface ServiceStart {
 export const serviceStart = ({ unit, loaded, before, end, fence }: ServiceStart): Explained => {
   const started = `${unit.name} started`;
   if (end !== undefined && fence !== undefined && isEndedBy(fence, end))
-    return explained(started, fenceReason(fence, end), end);
+    return explained(started, fenceReason(fence, end.result === 'signal'), end);
   // systemd counts its own restarts, and begins again at a start that was asked for.
   const wasAskedFor = unit.restarts === 0 && (end?.result ?? 'success') === 'success';
+  // After a fence, systemd and the agent may each start the server. The process in between is not listed.
+  if (wasAskedFor && end !== undefined && fence !== undefined && fence.start === before?.invocation)
+    return explained(started, fenceReason(fence, fence.by === 'kill'), end);
   if (wasAskedFor && before !== undefined && before.cold !== loaded.cold)
     return { summary: `${unit.name} restarted with changed settings`, cause: 'settings' };
   if (end !== undefined) return explained(started, reasonOf(end), end);

@@ -13,13 +13,13 @@ const entry = (invocation: string, boot: string, seconds: number, more: object =
   ...more,
 });
 const inOrder = { MESSAGE_ID: '7ad2d189f7e94e70a38c781354912448' };
+const limits = { signal: new AbortController().signal, deadlineMs: 1_000 };
 
 /** `lastLines`: of the unit in the boot before. */
 const endIn = (bySystemd: readonly object[], lastLines: readonly object[] = []) => {
   const run = async (argv: readonly string[]) => ({
     stdout: (argv.includes('_PID=1') ? bySystemd : lastLines).map((one) => JSON.stringify(one)).join('\n'),
   });
-  const limits = { signal: new AbortController().signal, deadlineMs: 1_000 };
   return endBeforeBy({ run } as unknown as Processes)('hostkeel.service', 'now', limits);
 };
 
@@ -53,9 +53,19 @@ describe("the agent's start", () => {
   });
 });
 
+it('waits for a journal that has yet to store the start', async () => {
+  const stored = [entry('last', 'a', 2)];
+  const run = async (argv: readonly string[]) => {
+    if (argv.includes('--sync')) stored.push(entry('last', 'a', 3, inOrder), entry('now', 'a', 4));
+    return { stdout: stored.map((one) => JSON.stringify(one)).join('\n') };
+  };
+  const end = await endBeforeBy({ run } as unknown as Processes)('db.service', 'now', limits);
+  expect(end).toMatchObject({ result: 'success', invocation: 'last' });
+});
+
 describe("a server's start", () => {
-  const causeAfter = (result: string, fence?: FenceMark, cold = 'a') => {
-    const end: UnitEnd = { result, at: 0, isBeforeBoot: false, invocation: 'last' };
+  const causeAfter = (result: string, fence?: FenceMark, cold = 'a', ended = 'last') => {
+    const end: UnitEnd = { result, at: 0, isBeforeBoot: false, invocation: ended };
     const unit = { name: 'db.service', restarts: cold === 'a' ? 1 : 0 } as UnitState;
     const before = { cold: 'a', hot: '', invocation: 'last' };
     return serviceStart({ unit, loaded: { cold, hot: '', invocation: 'now' }, before, end, fence }).cause;
@@ -68,6 +78,12 @@ describe("a server's start", () => {
     expect(causeAfter('success', { start: 'last', by: 'kill', cause: 'unattended' })).toBe('fence');
     expect(causeAfter('signal')).toBe('crash');
     expect(causeAfter('success', undefined, 'b')).toBe('settings');
+  });
+
+  it('names the switchover if the agent, for a pending restart, has replaced the process that systemd started first', () => {
+    expect(causeAfter('success', planned, 'b', 'between')).toBe('switchover');
+    expect(causeAfter('exit-code', planned, 'b', 'between')).toBe('crash');
+    expect(causeAfter('success', { ...planned, start: 'older' }, 'b', 'between')).toBe('settings');
   });
 
   it('blames no fence of another process, nor one that met a crash', () => {
