@@ -71,13 +71,14 @@ const fenceExpired = async (): Promise<Answer> => {
   const units = systemdUnits(processes, clock);
   const ports = {
     clock,
-    fence: withStopFence(fence, { clock, units, processes }),
+    fence: withStopFence(fence, { clock, units, processes }, () =>
+      markFenced(runtime, guarded, { by: 'stop', cause: 'unattended' }),
+    ),
     kill: serverKiller(units, processes, undefined, () =>
       markFenced(runtime, guarded, { by: 'kill', cause: 'unattended' }),
     ),
   };
   const { by, because, ms, wasOpen } = await fenceServer(guarded, ports, fenceMs);
-  if (by === 'stop') markFenced(runtime, guarded, { by, cause: 'unattended' });
   const why = unrenewed(Math.max(0, since.mono - Math.max(end, file.renewal()?.end ?? 0)));
   if (by === 'nothing') return [1, `${service} could not be fenced: ${because}; ${why}`];
   // The agent may reactivate only a server that it fenced, not one that an operator had made read-only.

@@ -81,7 +81,9 @@ export const guardOf = (
   const { clock, sql, units, processes } = adapters;
   const fencingPorts = {
     clock,
-    fence: withStopFence(sqlFence(sql), adapters),
+    fence: withStopFence(sqlFence(sql), adapters, (server) =>
+      markFenced(runtime, server, { by: 'stop', cause: 'fence' }),
+    ),
     kill: serverKiller(units, processes, lastReadingBy(adapters), (server) =>
       markFenced(runtime, server, { by: 'kill', cause: 'fence' }),
     ),
@@ -110,11 +112,7 @@ export const guardOf = (
         // Uses `latest`, because an inherited lease may expire before the first pass ends.
         return requestRenewal(guarded, latest, deps, terms.deadlineMs);
       },
-      fenceServer: async (guarded, withinMs) => {
-        const result = await fenceServer(guarded, fencingPorts, withinMs);
-        if (result.by === 'stop') markFenced(runtime, guarded, { by: 'stop', cause: 'fence' });
-        return result;
-      },
+      fenceServer: (guarded, withinMs) => fenceServer(guarded, fencingPorts, withinMs),
       noteClosed: async (closed) => {
         await state.update(withFencedNote(closed));
         file.removeClosed();

@@ -135,7 +135,7 @@ export const createEngine = (options: EngineOptions): Engine => {
     markFenced(runtimeDirectory, server, { by, cause: isSwitchingOver(planned) ? 'switchover' : 'fence' });
   const executors = makeExecutors({
     ...adapters,
-    fence: withStopFence(sqlFence(adapters.sql), adapters),
+    fence: withStopFence(sqlFence(adapters.sql), adapters, (server) => markEnded(server, 'stop')),
     kill: serverKiller(units, processes, lastReadingBy(adapters), (server) => markEnded(server, 'kill')),
     poolers: options.poolers,
     closeSessions: sessionCloser(adapters.sql, clock),
@@ -165,8 +165,6 @@ export const createEngine = (options: EngineOptions): Engine => {
       const faults = onBoundary === undefined ? {} : { onBoundary };
       const onStep = (event: StepEvent): void => {
         if (event.phase === 'begun') doing?.(`${event.stage}: ${describeStep(event.step)}`);
-        if (event.phase === 'begun' && event.step.kind === 'server.close' && event.step.stop)
-          markEnded(event.step, 'stop');
         if (event.phase === 'done' && event.step.logged) options.onLogged?.(event.step.because);
         if (event.phase === 'done' && event.step.event) options.onRepaired?.(event.step.event);
       };

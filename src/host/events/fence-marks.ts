@@ -9,15 +9,17 @@ import type { FenceMark } from '../../model/units.ts';
 
 const pathOf = (runtime: string, unit: string): string => join(runtime, `fenced-${unit}`);
 
-/** The first mark of a start stays, because a later fence finds the server gone. Never throws. */
+/** The first cause stays: a later fence finds the server stopping, and can only add a kill. Never throws. */
 export const markFenced = (
   runtime: string,
   { unit, start }: Pick<Fenceable, 'unit' | 'start'>,
   how: Omit<FenceMark, 'start'>,
 ): void => {
-  if (readFenceMark(runtime, unit)?.start === start) return;
+  const first = readFenceMark(runtime, unit);
+  const mark: FenceMark =
+    first?.start === start ? { ...first, by: how.by === 'kill' ? 'kill' : first.by } : { start, ...how };
   try {
-    writeFileSync(pathOf(runtime, unit), JSON.stringify({ start, ...how }), { mode: 0o600 });
+    writeFileSync(pathOf(runtime, unit), JSON.stringify(mark), { mode: 0o600 });
   } catch {
     // The event then names no fence.
   }

@@ -2,6 +2,7 @@
 
 import { access } from 'node:fs/promises';
 import { again, poll } from '../../lib/poll.ts';
+import type { Fenceable } from '../../model/lease.ts';
 import { hasEnded } from '../../model/units.ts';
 import type { Clock } from '../clock/port.ts';
 import type { Processes } from '../processes/port.ts';
@@ -25,8 +26,12 @@ const allExist = (paths: readonly string[]): Promise<boolean> =>
     () => false,
   );
 
-/** Leaves a server without `stop` to `other`. */
-export const withStopFence = (other: FenceDriver, { clock, units, processes }: Ports): FenceDriver => ({
+/** Leaves a server without `stop` to `other`. `onSignalled` does not wait for the server's end, which may come after the deadline. */
+export const withStopFence = (
+  other: FenceDriver,
+  { clock, units, processes }: Ports,
+  onSignalled: (server: Fenceable) => void,
+): FenceDriver => ({
   awaitsReplicas: other.awaitsReplicas,
   async close(server, left, wasOpen) {
     const { stop, unit, start } = server;
@@ -37,6 +42,7 @@ export const withStopFence = (other: FenceDriver, { clock, units, processes }: P
     const isSent = signalStart(unit, start, stop.signal);
     if (!isSent && (await isOver())) return;
     wasOpen();
+    onSignalled(server);
     const argv = ['systemctl', 'kill', '--kill-who=main', `--signal=${stop.signal}`, '--', unit];
     if (!isSent) await processes.run(argv, {}, left());
     const graceEnd = clock.now().mono + Math.min(stragglerMs, left().deadlineMs * 0.6);

@@ -6,7 +6,7 @@ const present = import.meta.filename;
 const absent = `${import.meta.filename}.absent`;
 
 /** The unit is `deactivating` for `stopMs`, and then runs again. */
-const fence = (unless: readonly string[], stopMs: number) => {
+const fence = (unless: readonly string[], stopMs: number, onSignalled = vi.fn()) => {
   let now = 0;
   const run = vi.fn();
   const clock = {
@@ -20,7 +20,11 @@ const fence = (unless: readonly string[], stopMs: number) => {
       ? { active: 'deactivating', sub: '', invocation: 'old' }
       : { active: 'active', sub: '', invocation: 'new' },
   ];
-  const driver = withStopFence({} as never, { clock, units: { states }, processes: { run } } as never);
+  const driver = withStopFence(
+    {} as never,
+    { clock, units: { states }, processes: { run } } as never,
+    onSignalled,
+  );
   const server = {
     unit: 'db.service',
     start: 'old',
@@ -41,5 +45,8 @@ it('spares a standby, and a later start of the server', async () => {
   expect(await fence([absent], 0)).toMatchObject({ signals: 0 });
 });
 
-it('fails at its deadline, so that the server is killed', () =>
-  expect(fence([absent], 5_000)).rejects.toThrow('in time'));
+it('fails at its deadline, so that the server is killed, and has reported its signal by then', async () => {
+  const onSignalled = vi.fn();
+  await expect(fence([absent], 5_000, onSignalled)).rejects.toThrow('in time');
+  expect(onSignalled).toHaveBeenCalledOnce();
+});

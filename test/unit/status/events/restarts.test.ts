@@ -1,5 +1,9 @@
 /** Why a process ended, from what systemd has logged and what a fence has noted. */
-import { describe, expect, it } from 'vitest';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { markFenced, readFenceMark } from '../../../../src/host/events/fence-marks.ts';
 import type { Processes } from '../../../../src/host/processes/port.ts';
 import { endBeforeBy } from '../../../../src/host/units/ends.ts';
 import { type ClusterEvent, decodeEvents, mergeEvents } from '../../../../src/model/event.ts';
@@ -84,6 +88,16 @@ describe("a server's start", () => {
     expect(causeAfter('success', planned, 'b', 'between')).toBe('switchover');
     expect(causeAfter('exit-code', planned, 'b', 'between')).toBe('crash');
     expect(causeAfter('success', { ...planned, start: 'older' }, 'b', 'between')).toBe('settings');
+  });
+
+  it('names the switchover also if the stop was too slow and ended in a kill', () => {
+    const runtime = mkdtempSync(join(tmpdir(), 'hostkeel-marks-'));
+    onTestFinished(() => rmSync(runtime, { recursive: true }));
+    const server = { unit: 'db.service', start: 'last' };
+    markFenced(runtime, server, { by: 'stop', cause: 'switchover' });
+    markFenced(runtime, server, { by: 'kill', cause: 'fence' });
+    markFenced(runtime, server, { by: 'stop', cause: 'fence' });
+    expect(causeAfter('signal', readFenceMark(runtime, server.unit))).toBe('switchover');
   });
 
   it('blames no fence of another process, nor one that met a crash', () => {
