@@ -1,5 +1,6 @@
-/** The machine in one line, without its name. */
+/** The commit and the machine in one line, without the machine's name. */
 import { cpus, loadavg, release, totalmem } from 'node:os';
+import { headCommit } from '../../test/support/runner/changed.ts';
 
 export const machineLine = (): string => {
   const all = cpus();
@@ -9,5 +10,5 @@ export const machineLine = (): string => {
   const day = new Date().toISOString().slice(0, 10);
   // What follows the version names whoever built the kernel.
   const kernel = release().split('-')[0];
-  return `Measured ${day}: ${all.length} × ${model}, ${gib} GiB, Linux ${kernel}, Node ${process.versions.node}, load ${load}.`;
+  return `Measured ${day} on commit ${headCommit()}: ${all.length} × ${model}, ${gib} GiB, Linux ${kernel}, Node ${process.versions.node}, load ${load}.`;
 };

@@ -4,7 +4,7 @@ import { parseArgs } from 'node:util';
 import { ensurePackages } from '../apt.ts';
 import { withAlone, withGroup } from './lab.ts';
 import { machineLine } from './machine.ts';
-import type { Options, Part, Result } from './part.ts';
+import type { Options, Part } from './part.ts';
 import { activity } from './parts/activity.ts';
 import { streaming } from './parts/backup.ts';
 import { booting } from './parts/boot.ts';
@@ -40,6 +40,7 @@ import { status } from './parts/status.ts';
 import { tls } from './parts/tls.ts';
 import { up } from './parts/up.ts';
 import { budgetTable, reportFile, writeReport } from './report.ts';
+import { measureParts } from './stages.ts';
 
 /** In the order of the report. Failovers come last: they leave the cluster another one. */
 const parts: readonly Part[] = [
@@ -129,42 +130,32 @@ const options: Options = {
   ratesGigabytes: gigabytes?.at(-1) ?? 2,
 };
 const asked = chosen(positionals);
-const results = new Map<Part, Result[]>(asked.map((part) => [part, []]));
-
-const gather = async (part: Part, measured: Promise<readonly Result[]> | undefined): Promise<void> => {
-  const fresh = (await measured) ?? [];
-  results.get(part)?.push(...fresh);
-  for (const { text, budgets } of fresh) {
-    console.log(`\n## ${part.title}\n\n${text}`);
-    if (budgets.length > 0) console.log(`\n${budgetTable(budgets)}`);
-  }
-};
-
+const order = parts.map(({ name }) => name);
 const machine = machineLine();
-/** After each stage: what a later one breaks on does not take the earlier ones along. */
-const write = (): void => {
-  const measured = asked.filter((part) => results.get(part)?.length);
-  const sections = measured.map((part) => ({ ...part, machine, results: results.get(part) ?? [] }));
-  writeReport(
-    reportFile,
-    sections,
-    parts.map((p) => p.name),
-  );
-};
 
 await ensurePackages(['time']);
-for (const part of asked) {
-  await gather(part, part.here?.(options));
-  write();
+const failed = await measureParts(
+  asked,
+  options,
+  { withAlone, withGroup },
+  {
+    measured: ({ name, title }, results, ms) => {
+      for (const { text, budgets } of results) {
+        console.log(`\n## ${title}\n\n${text}`);
+        if (budgets.length > 0) console.log(`\n${budgetTable(budgets)}`);
+      }
+      console.log(`\n── ${name} took ${(ms / 1_000).toFixed(0)} s`);
+    },
+    completed: (part, results) => {
+      if (results.length > 0) writeReport(reportFile, [{ ...part, machine, results }], order);
+    },
+    failed: ({ name }, error) => console.error(`\n── ${name} has FAILED:`, error),
+  },
+);
+if (failed.length < asked.length) console.log('\nwritten: docs/internals/bench.md');
+if (failed.length > 0) {
+  console.error(
+    `Measure what has failed again with: npm run bench -- ${failed.map(({ name }) => name).join(' ')}`,
+  );
+  process.exitCode = 1;
 }
-if (asked.some((p) => p.alone))
-  await withAlone(async (host) => {
-    for (const part of asked) await gather(part, part.alone?.(host, options));
-  });
-write();
-if (asked.some((p) => p.grouped))
-  await withGroup(async (cluster) => {
-    for (const part of asked) await gather(part, part.grouped?.(cluster, options));
-  });
-write();
-console.log('\nwritten: docs/internals/bench.md');

@@ -22,7 +22,7 @@ const head = `# Measurements
 
 All hosts of a cluster, their clients and an emulator of AWS share one small machine, which each section names. Ratios carry over to other
 machines, and times do not. Commands that are compared run in turn, and their ratio is the median of the pairwise ratios. The load in a
-section's line says how much else ran when it began.
+section's line says how much else ran when the run began.
 
 \`npm run bench -- PART\` measures one part, and keeps the others. A *budget* is a goal that the project has set itself.`;
 
