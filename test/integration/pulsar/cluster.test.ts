@@ -1,6 +1,9 @@
 /** Blank hosts become a Pulsar cluster; then things are forced on it, and each is seen for what it is. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { tcpLines } from '../../../src/host/tcp/tcp.ts';
 import { emptyState } from '../../../src/model/state.ts';
+import { storeCanary } from '../../../src/services/pulsar/bookkeeper/canary.ts';
+import { within } from '../../support/contract/limits.ts';
 import { pulsarClient, startCluster, wellAt } from '../../support/pulsar/cluster.ts';
 import { pulsarHome } from '../../support/pulsar/distribution.ts';
 import { untilStatus } from '../../support/pulsar/experience.ts';
@@ -104,6 +107,18 @@ const settings = 'home/conf/bookkeeper.conf';
 
 describe('a bookie', () => {
   it('is healthy, and all checks agree', () => bookie('all is well'), 130_000);
+
+  it("stores an entry after its garbage collector has removed the canary's ledger", async () => {
+    const options = third.config.services['bookkeeper']?.options;
+    const server = { host: third.address, port: Number(options?.['port']) };
+    const wall = Date.now();
+    const store = () => storeCanary(tcpLines(), server, wall, within(10_000));
+    const collector = `http://127.0.0.1:${options?.['http_port']}/api/v1/bookie/gc`;
+    await expect.poll(store, { timeout: 60_000 }).toEqual({ kind: 'done' });
+    expect((await fetch(collector, { method: 'PUT' })).status).toBe(200);
+    await expect.poll(async () => (await fetch(collector)).text(), { timeout: 60_000 }).toContain('false');
+    await expect.poll(store, { timeout: 10_000 }).toEqual({ kind: 'done' });
+  }, 130_000);
 
   it('is asked at its old HTTP port until it restarts with the new one', async () => {
     const service = third.service('bookkeeper');

@@ -1,6 +1,7 @@
 /**
  * Has a bookie store an entry and read it back. It acknowledges the entry once its journal is synced. The ledger is in no
- * metadata, so no client or auditor sees it, and the bookie's garbage collector removes it.
+ * metadata, so no client or auditor sees it, and the bookie's garbage collector removes it. Since BookKeeper 4.16.7 and 4.17.2, a bookie then
+ * refuses that ledger as fenced, and remembers it for a week.
  */
 import type { Lines } from '../../../host/tcp/port.ts';
 import type { CallContext } from '../../../model/call.ts';
@@ -21,13 +22,16 @@ import { writablePath } from './registry.ts';
 
 /** Clients number their ledgers from 0. */
 const firstLedger = 2n ** 62n;
-const entriesPerLedger = 3_600n;
+const entriesPerLedger = 60n;
 
-/** One entry a second, and one ledger an hour. Agents that ask in the same second write the same bytes. */
+/** One entry a second, and one ledger a minute. Agents that ask in the same second write the same bytes. */
 const entryAt = (wall: number): Entry => {
   const second = BigInt(Math.floor(wall / 1000));
   return { ledger: firstLedger + second / entriesPerLedger, entry: second % entriesPerLedger };
 };
+
+/** For the rest of a minute whose ledger has been removed. Milliseconds are far larger numbers than minutes, so the ledger is new. */
+const spareEntryAt = (wall: number): Entry => ({ ledger: firstLedger + BigInt(Math.floor(wall)), entry: 0n });
 
 /** A bookie takes the ledger, the entry and the last confirmed entry from the first bytes. */
 const bodyOf = ({ ledger, entry }: Entry): Buffer => {
@@ -42,29 +46,40 @@ export const storeCanary = (
   wall: number,
   ctx: CallContext,
 ): Promise<Canary> => {
-  const entry = entryAt(wall);
-  const body = bodyOf(entry);
-  const add = { send: addRequest(entry, 'hostkeel', body), awaits: 'acknowledgement of a write' };
-  let step = 0;
+  const spare = spareEntryAt(wall);
+  let entry = entryAt(wall);
+  let isRead = false;
+  const write = () => ({
+    send: addRequest(entry, 'hostkeel', bodyOf(entry)),
+    awaits: 'acknowledgement of a write',
+  });
   const onPacket = (packet: Buffer): CanaryStep => {
     const { status, body: found } = responseIn(packet);
-    step += 1;
-    const isRead = step % 2 === 0;
     if (status === statuses.readOnly) return { kind: 'read-only' };
     if (status === statuses.unauthorised) return { kind: 'barred' };
-    // The garbage collector may come between the write and the read.
-    if (step === 2 && (status === statuses.noLedger || status === statuses.noEntry)) return add;
+    // The garbage collector may have come before the write, or between the write and the read.
+    const isRemoved = isRead
+      ? status === statuses.noLedger || status === statuses.noEntry
+      : status === statuses.fenced;
+    if (isRemoved && entry !== spare) {
+      entry = spare;
+      isRead = false;
+      return write();
+    }
     if (status !== statuses.ok)
       return {
         kind: 'refused',
         because: `it answers a ${isRead ? 'read' : 'write'} with ${describeStatus(status)}`,
       };
-    if (!isRead) return { send: readRequest(entry), awaits: 'answer to a read' };
-    return found.equals(body)
+    if (!isRead) {
+      isRead = true;
+      return { send: readRequest(entry), awaits: 'answer to a read' };
+    }
+    return found.equals(bodyOf(entry))
       ? { kind: 'done' }
       : { kind: 'refused', because: 'the entry read back differs from the one written' };
   };
-  return runCanary(lines, { ...bookie, ...toBookie, ...add, onPacket }, ctx);
+  return runCanary(lines, { ...bookie, ...toBookie, ...write(), onPacket }, ctx);
 };
 
 /** Reads a bookie's address from its registration (BookieServiceInfoFormat). */

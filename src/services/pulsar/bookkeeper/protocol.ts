@@ -9,6 +9,7 @@ export const statuses = {
   noEntry: 403,
   io: 501,
   unauthorised: 502,
+  fenced: 504,
   readOnly: 505,
 } as const;
 
@@ -51,4 +52,5 @@ export const describeStatus = (status: number): string =>
     [statuses.noLedger]: 'no such ledger',
     [statuses.noEntry]: 'no such entry',
     [statuses.io]: 'an I/O error',
+    [statuses.fenced]: 'a fenced ledger',
   })[status] ?? `status ${status}`;

@@ -20,6 +20,12 @@ const bookie = { id: 'a', host: '10.0.0.1', port: 3181 };
 it.each<readonly [string, BookieWays['statuses'] & object, Canary]>([
   ['stores', [], { kind: 'done' }],
   ['collects garbage between the write and the read', [0, 402], { kind: 'done' }],
+  ['refuses the ledger that it has collected', [504], { kind: 'done' }],
+  [
+    'refuses a new ledger too',
+    [504, 504],
+    { kind: 'refused', because: 'it answers a write with a fenced ledger' },
+  ],
   [
     'never has what it acknowledged',
     [0, 403, 0, 403],
