@@ -47,7 +47,8 @@ export const watchPage = async (hosts: readonly Host[], primary: Host): Promise<
       expect(await writers()).toHaveLength(1);
       expect(await verdictOf(page)).not.toMatch(/^Healthy/);
       expect(await move.innerText()).toMatch(/^Failover .+ → .+choose a successor.+make writable/s);
-      expect(requests.filter((request) => request !== `GET ${url}page.json`)).toEqual([`GET ${url}`]);
+      const feeds = [`GET ${url}page.json`, `GET ${url}activity.json`];
+      expect(requests.filter((request) => !feeds.includes(request))).toEqual([`GET ${url}`]);
       await browser.close();
     },
   };
