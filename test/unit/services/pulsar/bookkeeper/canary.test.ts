@@ -44,6 +44,16 @@ it.each<readonly [string, BookieWays['statuses'] & object, Canary]>([
   expect(await storeCanary(lines, bookie, 1e12, within(20))).toEqual(canary);
 });
 
+it('writes to another ledger after one was refused', async () => {
+  const ledgerAfter = async (statuses: readonly number[]) => {
+    const entries = new Map<string, Buffer>();
+    const lines = new FakeLines().on('10.0.0.1:3181', fakeBookie({ statuses, entries }));
+    expect(await storeCanary(lines, bookie, 1e12, within(1_000))).toEqual({ kind: 'done' });
+    return [...entries.keys()].map((key) => key.split('/')[0]);
+  };
+  expect(await ledgerAfter([504])).not.toEqual(await ledgerAfter([]));
+});
+
 it.each<readonly [readonly Canary['kind'][], string]>([
   [['done', 'done'], 'pass'],
   [['done', 'hangs'], 'degraded'],
