@@ -41,6 +41,8 @@ export interface LaneDeps {
 
 /** Timeout for the readings of a pass, and for its checks, ms. */
 const readMs = 12_000;
+/** How long a stop waits for a check that is running, ms. A server logs an error for a check that is cut off. */
+const checkGraceMs = 2_000;
 /** Delay between passes while something is waited for, ms: a tenth of the wait so far. */
 const pausesMs = { least: 10, most: 1_000 };
 /** More passes in a row than any chain of wants needs. A service that goes on changing is slowed down. */
@@ -76,6 +78,7 @@ export class Lane {
   readonly ended: Promise<void>;
   readonly #deps: LaneDeps;
   readonly #stop = new AbortController();
+  readonly #stopReading = new AbortController();
   #work: { readonly service: BoundService; readonly rig: Rig };
   #isWoken = false;
   /** Whether the last pass ran all checks, not only those that decide readiness. */
@@ -108,8 +111,10 @@ export class Lane {
     this.#endPause?.();
   }
 
+  /** Ends a step at once, and a check after its grace period. */
   stop(): void {
     this.#stop.abort();
+    setTimeout(() => this.#stopReading.abort(), checkGraceMs).unref();
     this.#endPause?.();
   }
 
@@ -164,7 +169,7 @@ export class Lane {
     const { service, rig } = work;
     const { collector, engine, config } = rig;
     const { signal } = this.#stop;
-    const ctx = { signal, deadlineMs: readMs };
+    const ctx = { signal: this.#stopReading.signal, deadlineMs: readMs };
     const secretsMs = config.secrets.provider === 'file' ? pausesMs.most : config.timing.formingCycleMs;
     const base = await collector.base(engine.state(), { ...fresh, secretsMs }, false, ctx);
     const facts: Facts = await collector.observe(base, [service], ctx);
@@ -177,6 +182,7 @@ export class Lane {
     const isOwn = (name: string): boolean => wanted.some((stage) => stage.name === name);
     const desired = wanted.map((stage) => ({ ...stage, dependsOn: stage.dependsOn.filter(isOwn) }));
     const plan = engine.plan(desired, await engine.inspect(desired, ctx), facts, new Set());
+    signal.throwIfAborted();
     const { stages, changed } = await engine.apply(
       plan,
       { signal, deadlineMs: Number.POSITIVE_INFINITY },

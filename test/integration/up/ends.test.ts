@@ -71,6 +71,21 @@ describe('agent up', { timeout: 300_000 }, () => {
     expect(stderr).not.toContain('attempt');
   });
 
+  it.for([
+    ['lets a check that is running finish', 'sleep 0.3', ['checked', 'stop db']],
+    ['cuts off a slow check', 'sleep 4.5', ['stop db']],
+  ] as const)('%s before it stops the program', async ([, wait, expected]) => {
+    // The check itself sends the signal, so that it is certain to be running then.
+    const check = `test -s events && test -s pid || exit 1; kill $(cat pid); ${wait}; echo checked >>events`;
+    const here = withServices({
+      db: shell('exec program db', { checks: [{ command: ['sh', '-c', check], timeout: '5s' }] }),
+    });
+    const up = here.agent('up');
+    here.write('pid', String(up.child.pid));
+    expect(await up.ended).toMatchObject({ code: 0 });
+    expect(here.events()).toEqual(['start db', ...expected]);
+  });
+
   it('gives one hint for a program that daemonizes or needs stdin, and none for one that fails', async () => {
     const restart = { backoff: '50ms' };
     const up = withServices({
