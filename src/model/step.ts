@@ -60,7 +60,13 @@ export interface StepKinds {
     readonly once?: Once;
   };
   'unit.stop': { readonly unit: string };
-  'unit.reload': { readonly unit: string; readonly cold: string; readonly hot: string };
+  'unit.reload': {
+    readonly unit: string;
+    readonly cold: string;
+    readonly hot: string;
+    /** The least age of the process, ms. */
+    readonly afterMs?: number;
+  };
   'unit.restart': {
     readonly unit: string;
     readonly cold: string;

@@ -82,6 +82,8 @@ export interface UnitWant {
   /** Files whose change the fingerprints stand for: the running unit loaded them if it started after them. */
   readonly reads: readonly string[];
   readonly reload: 'signal' | 'none';
+  /** A reload waits until the process is this old, ms. The signal ends a process that has no handler for it yet. */
+  readonly reloadAfterMs?: number;
   /** `free`: at once. `governed`: one host of the cluster at a time. `held`: not now; it is shown as pending. */
   readonly restart: 'free' | 'governed' | 'held';
   readonly restartBecause: string;

@@ -86,7 +86,8 @@ const bringBack = (want: UnitWant, context: PlanContext, cause: Cause): WantPlan
   const unit = context.current.units.get(want.name);
   const record = context.state.loaded[want.name];
   if (unit === undefined || record === undefined || !context.current.online) return {};
-  const marks = hasLoaded(want, record) ? rolledBack : { cold: record.cold, hot: record.hot };
+  // If only a reload is missing, the record may be of this attempt, and says nothing about the previous files.
+  const marks = record.cold === want.cold ? rolledBack : { cold: record.cold, hot: record.hot };
   if (unit.active === 'inactive' || unit.active === 'failed')
     return { steps: [unitStep('unit.start', want, context, marks)] };
   if (unit.active !== 'active') return { steps: [unitStep('unit.restart', want, context, marks)] };

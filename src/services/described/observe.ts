@@ -1,4 +1,5 @@
 /** Observes a described service: its unit, its checks, what it waits for, and its tasks. */
+
 import type { BaseFacts, Check, ServicePorts } from '../../engine/profile/profile.ts';
 import type { CallContext } from '../../model/call.ts';
 import { unitNameOf } from '../../model/program.ts';
@@ -7,6 +8,7 @@ import type { Verdict } from '../../model/verdict.ts';
 import { defineCheck, timed, unitStateVerdict } from '../common/check-verdict.ts';
 import { attempt, unitOf } from '../common/observe.ts';
 import { serviceFolders, unitPlaces } from '../common/places.ts';
+import { hasPreviousVersion } from '../common/previous-files.ts';
 import { type Checked, readinessChecks, runChecks } from './checks/index.ts';
 import { observeTasks } from './observe-tasks.ts';
 import type { Observed } from './observed.ts';
@@ -85,12 +87,9 @@ const hasPreviousFiles = async (
   { service, config }: Input,
   { state }: BaseFacts,
   { files }: ServicePorts,
-): Promise<boolean> => {
-  const { environmentPath } = unitPlaces(service);
-  if (config.foreground !== undefined) return false;
-  if (state.stages[service]?.changed.includes(environmentPath) !== true) return true;
-  return (await files.kept(environmentPath).catch(() => undefined)) !== undefined;
-};
+): Promise<boolean> =>
+  config.foreground === undefined &&
+  hasPreviousVersion(unitPlaces(service).environmentPath, service, state, files);
 
 const runsFormerProgram = async (
   { service, options }: Input,

@@ -80,6 +80,8 @@ export const unitWant = (
       ...(tls ? [paths.authority, paths.certificate] : []),
     ],
     reload: 'signal',
+    // It handles SIGHUP only once it has opened its database.
+    reloadAfterMs: 3_000,
     restart: formed ? 'governed' : 'free',
     restartBecause: formed
       ? 'this host is part of the quorum, so hosts restart one at a time'

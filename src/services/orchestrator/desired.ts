@@ -162,6 +162,8 @@ const configured = (
     ...repairWants(input.service, facts, observed, entry),
     {
       ...unitWant(input, facts, settings, secrets, tls),
+      // Without its files, the packaged unit runs as root and asks for no login.
+      ...(observed.isFirstStart && { noWayBack: true }),
       // A turn needs the API, which the agent no longer trusts.
       ...(hasExpired && { restart: 'free', restartBecause: 'its certificate has expired' }),
       ...(isLockedOut && { restart: 'free', restartBecause: 'it demands TLS, and the primary has none' }),

@@ -11,6 +11,7 @@ import type { Text } from '../../model/secret.ts';
 import type { Instant } from '../../model/time.ts';
 import type { UnitState } from '../../model/units.ts';
 import { attempt, unitOf, withinAfterStartup } from '../common/observe.ts';
+import { hasPreviousVersion } from '../common/previous-files.ts';
 import { memberSql } from '../mysql/accounts/client.ts';
 import { leaderPlace, ownPlace, withAcceptedLogin } from './access.ts';
 import {
@@ -86,6 +87,8 @@ export interface Observed {
   readonly isCurrent?: boolean;
   readonly tls?: ObservedTls;
   readonly firewall?: Firewall;
+  /** The configuration on disk is this host's first, and has not proved itself yet. */
+  readonly isFirstStart?: true;
 }
 
 /** The timeout in ms, shorter than the profile's own: one slow endpoint must not hide the others. */
@@ -180,12 +183,13 @@ const observeProcess = async (
   outer: CallContext,
 ): Promise<Observed> => {
   const ctx = bounded(outer);
-  const [unit, listed, tls] = await Promise.all([
+  const [unit, listed, tls, hasPrevious] = await Promise.all([
     attempt(base.at, () => unitOf(ports.units, paths.unit, ctx)),
     observeListed(ports.files, base.at),
     observeTls(config, base, ports.files),
+    hasPreviousVersion(paths.config, service, base.state, ports.files),
   ]);
-  const seen = { unit, listed, ...(tls && { tls }) };
+  const seen = { unit, listed, ...(tls && { tls }), ...(!hasPrevious && { isFirstStart: true as const }) };
   const secrets = pickSecrets(lastKnown(base.secrets)?.value);
   const address = lastKnown(base.identity)?.value.address;
   if (secrets === undefined)

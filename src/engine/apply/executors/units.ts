@@ -120,9 +120,11 @@ const restarting =
 /** A reload that the process did not survive is a failure, also when Restart= has brought it back since. */
 const reloading =
   (deps: Deps): Executor<'unit.reload'> =>
-  async ({ unit, cold, hot }, context): Promise<StepEffect> => {
+  async ({ unit, cold, hot, afterMs = 0 }, context): Promise<StepEffect> => {
     const { units, clock, times } = deps;
     const before = await stateOf(units, unit, context);
+    const ageMs = Math.max(0, clock.now().wall - (before.startedAt ?? 0));
+    if (ageMs < afterMs) await clock.sleep(afterMs - ageMs, context.signal);
     const job = await units.reload(unit, within(context, times.reloadTimeoutMs));
     if (job.result !== 'done') throw failed(deps, 'reload', job);
     await clock.sleep(RELOAD_WATCH_MS, context.signal);

@@ -23,6 +23,7 @@ const stepFor = (
   cold,
   hot: want.hot,
   ...(want.once && { once: want.once }),
+  ...(kind === 'unit.reload' && want.reloadAfterMs !== undefined && { afterMs: want.reloadAfterMs }),
 });
 
 const loadedStep = (

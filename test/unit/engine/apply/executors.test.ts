@@ -84,6 +84,16 @@ describe('units', () => {
     expect(host.state.loaded[unit]).toEqual({ cold: 'c', hot: 'h', invocation: 'one' });
   });
 
+  it.each([
+    [1_000, [2_000, 500]],
+    [3_000, [500]],
+    [-60_000, [3_000, 500]],
+  ])('a reload waits until a process of %i ms is old enough for the signal', async (ageMs, sleeps) => {
+    host.units.put(unit, { active: 'active', invocation: 'one', startedAt: host.clock.now().wall - ageMs });
+    await run({ kind: 'unit.reload', ...marks, afterMs: 3_000 });
+    expect(host.clock.sleeps).toEqual(sleeps);
+  });
+
   it('a reload that the process does not survive is a failure, though Restart= brought it back', async () => {
     host.units.put(unit, { active: 'active', invocation: 'one' }).behave(unit, 'dies-at-reload');
     expect(await run({ kind: 'unit.reload', ...marks })).toMatchObject({

@@ -124,6 +124,18 @@ describe('roll back', () => {
     expect(host.state.stages['db']).toMatchObject({ result: 'failed', failures: 1, changed: [] });
   });
 
+  it('after a restart and a fatal reload in one attempt, is followed by a restart and not by a reload', async () => {
+    await host.pass([slow('c2')]);
+    const wanted = service('db', 'c2', 'h2');
+    host.units.behave('db.service', 'dies-at-reload');
+    expect((await host.pass([wanted])).stages[0]).toMatchObject({ result: 'failed' });
+    host.units.put('db.service', { active: 'inactive', sub: 'dead' }).behave('db.service', 'well');
+    await host.pass([wanted]);
+    expect((await host.files.inspect('/etc/db.conf', { text: true })).text).toBe('cold=c1\nhot=h1\n');
+    host.clock.advance(60_000);
+    expect(stepIds(await host.plan([wanted]))).toContain('db/unit.restart/db.service');
+  });
+
   it('is followed by nothing until the pause is over, and then by the next attempt', async () => {
     host.units.behave('db.service', 'fails');
     await host.pass([bad]);

@@ -127,6 +127,14 @@ describe('the unit', () => {
     expect(unitOf(facts({ state: formedState }))).toMatchObject({ restart: 'governed' });
   });
 
+  it('is not rolled back to no files, and gets no signal before it handles one', () => {
+    expect(unitOf()).not.toHaveProperty('noWayBack');
+    expect(unitOf(facts(), { ...nothingSeen, isFirstStart: true })).toMatchObject({
+      noWayBack: true,
+      reloadAfterMs: 3_000,
+    });
+  });
+
   it('was not part of this quorum when the note is of another incarnation', () => {
     const state = { ...formedState, notes: { 'orchestrator.formed': { incarnation: 'inc-0' } } };
     expect(unitOf(facts({ state }))).toMatchObject({ restart: 'free' });

@@ -96,6 +96,23 @@ const stray = (): FakeHttp => {
   return http;
 };
 
+it.each([
+  ['the first', undefined, true],
+  ['a changed', '{}', undefined],
+])(
+  'tells whether %s configuration has a previous version to go back to',
+  async (_, previous, isFirstStart) => {
+    const files = new FakeFiles(new FakeClock());
+    const place = { path: paths.config, mode: 0o640, owner: 'root', group: 'root' };
+    if (previous !== undefined) await files.write({ ...place, content: [previous] });
+    await files.keep(paths.config);
+    await files.write({ ...place, content: ['{"RaftEnabled": true}'] });
+    const begun = { result: 'waiting' as const, reason: '', at: 0, failures: 0, changed: [paths.config] };
+    const state = { ...base.state, stages: { orchestrator: begun } };
+    expect((await look({ files }, { ...base, state })).isFirstStart).toBe(isFirstStart);
+  },
+);
+
 describe('a healthy Orchestrator', () => {
   it('is seen as it was recorded', async () => {
     const seen = await look();
