@@ -27,6 +27,7 @@ export type Cause =
   | `${string}: ${ProblemKind}`
   | 'role store'
   | 'cluster pause'
+  | 'rewind'
   | 'delay'
   | 'security'
   | `fault of ${string}`;

@@ -31,6 +31,7 @@ import { evaluatePulsar } from './pulsar/index.ts';
 import { pulsarProfiles } from './pulsar/servers.ts';
 import { cycleAgain } from './remedies.ts';
 import { evaluateReplicated } from './replicated.ts';
+import { withRewind } from './rewind.ts';
 import { evaluateServices, type ServiceEvaluation } from './services.ts';
 import { withWaits } from './waits.ts';
 import { zonesOf, zoneWarnings } from './zones.ts';
@@ -95,7 +96,8 @@ const keyWarnings = ({ facts }: OverviewInput): readonly Warning[] => {
 
 const evaluateCluster = (input: OverviewInput, hosts: readonly Host[]): ClusterEvaluation => {
   const { database, profiles } = input;
-  if (database !== undefined) return evaluateReplicated(input, hosts, database.service);
+  if (database !== undefined)
+    return withRewind(evaluateReplicated(input, hosts, database.service), input, database.service);
   if (Object.values(profiles).some((profile) => pulsarProfiles.includes(profile)))
     return evaluatePulsar(input, hosts);
   const reachable = hosts.filter(({ status }) => status !== undefined).length;
