@@ -13,6 +13,13 @@ const wanted = createHash('sha256').update(readFileSync(lock)).digest('hex');
 
 const upToDate = () => existsSync(stamp) && readFileSync(stamp, 'utf8') === wanted;
 
+// Two installations at once break each other, so the second waits and then looks again.
+if (!upToDate() && process.env.HOSTKEEL_SETUP_LOCKED === undefined) {
+  const env = { ...process.env, HOSTKEEL_SETUP_LOCKED: '1' };
+  const locked = spawnSync('flock', [lock, ...process.argv], { stdio: 'inherit', env });
+  if (locked.error === undefined) process.exit(locked.status ?? 1);
+}
+
 if (!upToDate()) {
   const started = Date.now();
   console.error('setup: installing the locked npm packages (npm ci) …');
