@@ -3,6 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { type ChildOptions, runChild } from '../../host/processes/child.ts';
 import { complaint, succeeded } from '../../host/processes/failed.ts';
 import type { RunResult } from '../../host/processes/port.ts';
+import { shellWord } from '../../lib/shell.ts';
 import { describeTarget } from '../../model/backup.ts';
 import { OperatorError } from '../../model/errors.ts';
 import { superuserSessionOn } from '../../model/postgresql-session.ts';
@@ -77,6 +78,14 @@ const remedies: readonly (readonly [RegExp, string])[] = [
   [/Permission denied/, "let the server's account enter the target and the directories above it"],
 ];
 
+/** For a file among the data that the server's account may not read, such as a copy that root has left there. */
+const strayFileRemedy = ({ server }: Repository, error: string): string | undefined => {
+  const [, path] = /unable to open file '([^'\n]+)' for read: \[13\]/.exec(error) ?? [];
+  return path?.startsWith(`${server.datadir}/`)
+    ? `chown ${server.user}: ${shellWord(path)} # on each host that has this file; or move it out of the data directory`
+    : undefined;
+};
+
 /** pgBackRest names the cause first. Hints, retries and the headers of a request follow. */
 export const pgbackrestError = (repository: Repository, stderr: string): OperatorError => {
   const from = stderr.slice(Math.max(0, stderr.search(/ERROR: |unable to check pg\d/)));
@@ -86,7 +95,10 @@ export const pgbackrestError = (repository: Repository, stderr: string): Operato
     .replaceAll(/[\s\p{Cc}\ufffd]+/gu, ' ')
     .trim()
     .slice(0, 400);
-  const remedy = remedies.find(([sign]) => sign.test(from))?.[1] ?? 'fix the cause, and run this again';
+  const remedy =
+    strayFileRemedy(repository, from) ??
+    remedies.find(([sign]) => sign.test(from))?.[1] ??
+    'fix the cause, and run this again';
   const exit = from.includes('unable to acquire lock') ? 'tempfail' : 'failed';
   return new OperatorError(exit, `pgBackRest on ${whereOf(repository)}: ${cause}`, remedy);
 };

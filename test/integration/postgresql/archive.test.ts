@@ -66,6 +66,17 @@ const pidOf = async ({ sql }: ArchivingServer, type: string): Promise<number> =>
 await ensurePackages(['pgbackrest']);
 
 describe("a cluster's archive", { timeout: 200_000 }, () => {
+  it('gets no backup while root has a file among the data, and gets one after the printed remedy', async () => {
+    const { work } = (await startArchivingServers()).a;
+    writeFileSync(join(work.repository.server.datadir, 'old settings.bak'), 'x', { mode: 0o600 });
+    const take = async () => takeBackup(work, await openRepositoryCatalog(work), 'full', undefined);
+    const { remedy } = await take().catch((error) => error);
+    expect(remedy).toMatch(/^chown /);
+    await must(['sh', '-c', remedy]);
+    await take();
+    expect((await readRepositoryCatalog(work)).backups).toHaveLength(1);
+  });
+
   it('is not made by a pgBackRest that is older than the server, which says so', async () => {
     const { work } = (await startArchivingServers(17)).a;
     await expect(

@@ -131,7 +131,7 @@ const replacementText = (
 ): string | undefined => {
   if (memberOf(observed)?.phase !== 'member') return undefined;
   return how.method === 'rewind'
-    ? `${input.service} is rewound to where the primary's history left its own`
+    ? `${input.service} is rewound to where the primary's history left its own, or copied anew if pg_rewind fails`
     : `${input.service} is rebuilt: its data is ${how.keeps ? 'moved aside' : 'deleted'}, and copied anew`;
 };
 
@@ -277,7 +277,7 @@ export const fillWants = (
   const mayRestore = !fill?.keeps && !fill?.fromMember && tries < repositoryTries;
   const restoring = mayRestore ? restoreWants(input, facts) : [];
   const copy = `${restoring.length > 0 ? 'the repository, or else ' : ''}${nameOfVoter(from)}`;
-  const origin = rewinds ? `${nameOfVoter(from)}, by pg_rewind` : copy;
+  const origin = rewinds ? `${nameOfVoter(from)}, by pg_rewind or else by a copy` : copy;
   const because = `it comes from ${origin}`;
   const kept = fill?.keeps
     ? `${keptPrefix}${new Date(fill.at).toISOString().slice(0, 19).replaceAll(/\W/g, '')}`
