@@ -9,6 +9,8 @@ import { tableOf } from '../table.ts';
 const pairs = 5;
 
 const boot = async (host: Host, unit: 'hostkeel' | 'mariadb', query: string): Promise<number> => {
+  // A running agent would disable the server's unit again.
+  await host.run(['systemctl', 'stop', 'hostkeel.service'], { timeoutMs: 120_000 });
   await host.run(['systemctl', 'disable', 'hostkeel.service', 'mariadb.service']);
   await host.run(['systemctl', 'enable', `${unit}.service`]);
   return timedReboot([host], () => succeeds(host, `mariadb -N -B -e '${query}' | grep -qx 0`));
