@@ -78,11 +78,14 @@ const remedies: readonly (readonly [RegExp, string])[] = [
   [/Permission denied/, "let the server's account enter the target and the directories above it"],
 ];
 
-/** For a file among the data that the server's account may not read, such as a copy that root has left there. */
+/**
+ * For a file among the data that the server's account may not read, such as a copy that root has left there. That account could
+ * exchange any part of the file's path for a link, so the remedy names the data directory and follows no link.
+ */
 const strayFileRemedy = ({ server }: Repository, error: string): string | undefined => {
   const [, path] = /unable to open file '([^'\n]+)' for read: \[13\]/.exec(error) ?? [];
   return path?.startsWith(`${server.datadir}/`)
-    ? `chown ${server.user}: ${shellWord(path)} # on each host that has this file; or move it out of the data directory`
+    ? `chown -Rh ${server.user}: ${shellWord(server.datadir)} # on each host that has this file`
     : undefined;
 };
 
