@@ -102,6 +102,12 @@ describe('a local wait', () => {
   });
 });
 
+it('a reload waits for the age that the service asks for', async () => {
+  await host.converge([service('db', 'c1', 'h1')]);
+  const [planned] = (await host.plan([service('db', 'c1', 'h2', { reloadAfterMs: 3_000 })])).stages;
+  expect(planned?.steps.at(-1)).toMatchObject({ kind: 'unit.reload', afterMs: 3_000 });
+});
+
 describe('roll back', () => {
   const good = service('db', 'c1', 'h1');
   const bad = service('db', 'c2', 'h1');
