@@ -12,17 +12,18 @@ const head = `# Measurements
 
 - **How long writes stop** is measured [on idle clusters](#time-without-commits), [against Patroni](#postgresql-against-patroni),
   [with gigabytes under load](#more-data-mariadb) and [on a saturated primary](#a-saturated-primary-mariadb). The loss of a host costs
-  mostly the wait for its lease. A saturated MySQL or MariaDB adds its replica's backlog. The figures for MySQL with gigabytes
-  and for saturated primaries are those of an agent without the roles' loop and the lease's keeper.
+  mostly the wait for its lease. A saturated MySQL or MariaDB adds its replica's backlog. The figures for a saturated MySQL
+  or PostgreSQL are those of an agent without the roles' loop and the lease's keeper.
 - **How fast data moves** in copies, backups and restores is measured with \`npm run bench -- rates\`, against a disk's rate and the databases' own tools.
 - **What applications see** is measured with [connection pools](#connection-pools-in-a-switchover), [the router](#through-the-router),
   [the pooler](#through-the-pooler) and [Pulsar's producers](#gaps-of-pulsars-producers).
 - **What safety costs** is measured for [lossless commits](#commits), [TLS](#what-tls-costs) and [backups](#what-a-backup-costs-the-writes).
 - **Whether the promises hold** is tried with [random faults](#random-faults) and [random histories](#random-histories).
 
-All hosts of a cluster, their clients and an emulator of AWS share one small machine, which each section names. Ratios carry over to other
-machines, and times do not. Commands that are compared run in turn, and their ratio is the median of the pairwise ratios. The load in a
-section's line says how much else ran when the run began.
+All hosts of a cluster, their clients and an emulator of AWS share one small machine, which each section names. It is a virtual machine, whose
+speed varies by a factor of two from day to day, and at times within a run. So compare the columns of one table, and not the times of two
+sections. Commands that are compared run in turn, and their ratio is the median of the pairwise ratios. The load in a section's line is that
+of the minute before the run began.
 
 \`npm run bench -- PART\` measures one part, and keeps the others. A *budget* is a goal that the project has set itself.`;
 
