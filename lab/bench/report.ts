@@ -12,8 +12,7 @@ const head = `# Measurements
 
 - **How long writes stop** is measured [on idle clusters](#time-without-commits), [against Patroni](#postgresql-against-patroni),
   [with gigabytes under load](#more-data-mariadb) and [on a saturated primary](#a-saturated-primary-mariadb). The loss of a host costs
-  mostly the wait for its lease. A saturated MySQL or MariaDB adds its replica's backlog. The figures for a saturated MySQL
-  or PostgreSQL are those of an agent without the roles' loop and the lease's keeper.
+  mostly the wait for its lease. A saturated MySQL or MariaDB adds its replica's backlog.
 - **How fast data moves** in copies, backups and restores is measured with \`npm run bench -- rates\`, against a disk's rate and the databases' own tools.
 - **What applications see** is measured with [connection pools](#connection-pools-in-a-switchover), [the router](#through-the-router),
   [the pooler](#through-the-pooler) and [Pulsar's producers](#gaps-of-pulsars-producers).
