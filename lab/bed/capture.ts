@@ -17,7 +17,7 @@ export interface Stream {
 
 /** The Ethernet frames of a pcap file. */
 function* framesIn(file: Buffer): Generator<Buffer> {
-  for (let at = 24; at < file.length; ) {
+  for (let at = 24; at < file.length;) {
     const end = at + 16 + file.readUInt32LE(at + 8);
     yield file.subarray(at + 16, end);
     at = end;

@@ -48,7 +48,7 @@ export const writableOf = ({ driver, hosts, user, password }: Plan): (() => Prom
       } catch {
         connection?.destroy();
         connection = undefined;
-        for (const end = Date.now() + 1_000; writable() !== undefined && Date.now() < end; ) await sleep(20);
+        for (const end = Date.now() + 1_000; writable() !== undefined && Date.now() < end;) await sleep(20);
       }
     }
   };

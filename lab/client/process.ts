@@ -128,7 +128,7 @@ const use = async (session: Session, isLocal: boolean): Promise<'renew' | undefi
 
 const client = async (isLocal: boolean, afterMs: number): Promise<never> => {
   await sleep(afterMs);
-  for (let again: string | undefined; ; ) {
+  for (let again: string | undefined; ;) {
     const sent = Date.now();
     const session = await connect(isLocal, again).catch((error) => {
       say({ row: { n: next++, outcome: 'unsent', sent, at: Date.now(), because: clientErrorText(error) } });

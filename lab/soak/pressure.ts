@@ -41,7 +41,7 @@ const pauseAgainAndAgain = async (
 ): Promise<readonly number[]> => {
   const pauses: number[] = [];
   await sleep(5_000);
-  for (const end = Date.now() + minutes * 60_000; Date.now() < end; ) {
+  for (const end = Date.now() + minutes * 60_000; Date.now() < end;) {
     const at = clock();
     const ms = await pauseNetwork(cluster, load.writer, 1_000 + chance.number(1_000));
     console.log(`${pauses.push(ms)}. ${at} the network pauses for ${seconds(ms)}`);

@@ -32,7 +32,7 @@ export class BinlogEvents {
   }
 
   feed(chunk: Buffer): void {
-    for (let rest = chunk; rest.length > 0; ) {
+    for (let rest = chunk; rest.length > 0;) {
       const skipped = Math.min(Math.max(0, this.#start - this.#passed), rest.length);
       const part = rest.subarray(skipped, skipped + this.#wanted - this.#held.length);
       this.#held = this.#held.length === 0 ? part : Buffer.concat([this.#held, part]);

@@ -1,8 +1,12 @@
 /** Evaluates five-field cron schedules, always in UTC. */
 import { Cron } from 'croner';
 
-/** Only computes times. Without a callback, Cron schedules nothing. */
-const patternOf = (words: readonly string[]): Cron => new Cron(words.join(' '), { utcOffset: 0 });
+/**
+ * Only computes times. Without a callback, Cron schedules nothing.
+ * `sloppyRanges` admits steps from one value, such as the `0/15` of AWS's and Quartz's schedules.
+ */
+const patternOf = (words: readonly string[]): Cron =>
+  new Cron(words.join(' '), { utcOffset: 0, sloppyRanges: true });
 
 const wordsOf = (text: string): readonly string[] => text.trim().split(/\s+/);
 
@@ -14,7 +18,7 @@ const someDay = Date.parse('2023-01-01T00:00:00Z');
 const timesOf = (words: readonly string[], span: number): readonly number[] => {
   const pattern = patternOf(words);
   const times: number[] = [];
-  for (let last = someDay - 1_000; times.length < 2 || last < someDay + span; ) {
+  for (let last = someDay - 1_000; times.length < 2 || last < someDay + span;) {
     const next = pattern.nextRun(new Date(last));
     if (next === null) return times;
     last = next.getTime();
@@ -35,7 +39,7 @@ export interface Pauses {
 export const pausesOf = (text: string): Pauses | undefined => {
   // The library would also accept dates, names such as @reboot, and a field for seconds.
   const words = wordsOf(text);
-  // A question mark means the time at which the pattern is read, which differs between hosts.
+  // Cron dialects disagree on what a question mark means.
   if (words.length !== 5 || text.includes('?')) return undefined;
   const [minute = '', hour = '', ...date] = words;
   try {

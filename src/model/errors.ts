@@ -35,14 +35,7 @@ export class OperatorError extends Error {
  * may have had its effect.
  */
 export type ProviderFault =
-  | 'throttled'
-  | 'denied'
-  | 'unreachable'
-  | 'timeout'
-  | 'not-found'
-  | 'invalid'
-  | 'skew'
-  | 'doubt';
+  'throttled' | 'denied' | 'unreachable' | 'timeout' | 'not-found' | 'invalid' | 'skew' | 'doubt';
 
 export class ProviderError extends OperatorError {
   readonly fault: ProviderFault;

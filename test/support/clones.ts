@@ -124,7 +124,7 @@ export const wordsInRepository = (top: string, words: readonly string[]): readon
     one.isFile(),
   )) {
     const stored = readFileSync(join(entry.parentPath, entry.name));
-    for (let at = stored.indexOf(zstdMagic); at >= 0; ) {
+    for (let at = stored.indexOf(zstdMagic); at >= 0;) {
       const next = stored.indexOf(zstdMagic, at + 1);
       const frame = stored.subarray(at, next < 0 ? undefined : next);
       const plain = zstdDecompressSync(frame, { finishFlush: constants.ZSTD_e_flush });

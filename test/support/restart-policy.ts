@@ -1,5 +1,5 @@
 /** The property that a restart policy alone decides how often a program runs. Real programs count their own runs. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, vi } from 'vitest';
 
 const policies = ['never', 'on_failure', 'always'] as const;
@@ -31,7 +31,7 @@ export interface Job {
 const good = 'exit 0';
 
 /** Each policy at each moment, `rounds` times, with checks and ends by the seed. In every other round the first run fails. */
-export const jobsOf = (seed: number, rounds: number): readonly Job[] => {
+export const jobsOf = async (seed: number, rounds: number): Promise<readonly Job[]> => {
   const bad = ['exit 3', 'kill -s KILL $$'];
   const job = (policy: Job['policy'], moment: Job['moment'], round: number): fc.Arbitrary<Job> =>
     fc.record({
@@ -53,7 +53,7 @@ export const jobsOf = (seed: number, rounds: number): readonly Job[] => {
       (Object.keys(moments) as Job['moment'][]).map((at) => job(policy, at, round)),
     ),
   );
-  return fc.sample(fc.tuple(...all.flat()), { seed, numRuns: 1, unbiased: true }).flat();
+  return (await fc.sample(fc.noBias(fc.tuple(...all.flat())), { seed, numRuns: 1 })).flat();
 };
 
 export const servicesOf = (jobs: readonly Job[], folder: string): object =>

@@ -2,13 +2,7 @@
 import type { Image } from '../../bed/types.ts';
 
 export type TaskState =
-  | 'pending'
-  | 'in-progress'
-  | 'succeeded'
-  | 'failing'
-  | 'failed'
-  | 'failing-detached'
-  | 'failed-detached';
+  'pending' | 'in-progress' | 'succeeded' | 'failing' | 'failed' | 'failing-detached' | 'failed-detached';
 
 export interface ImageSpec {
   readonly tags?: Readonly<Record<string, string>>;

@@ -87,7 +87,7 @@ const saturate = async (cluster: Cluster, database: Database, minutes: number): 
       said += text;
     });
   try {
-    for (const end = Date.now() + minutes * 60_000; Date.now() < end; ) {
+    for (const end = Date.now() + minutes * 60_000; Date.now() < end;) {
       await sleep(2_000);
       if (writers.exitCode !== null) throw new Error(`the writers have ended: ${said.slice(-1_000)}`);
       const { backlog } = (await overviewOf(load.writer)) ?? {};

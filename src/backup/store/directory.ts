@@ -50,7 +50,7 @@ export const fill = async (
       since = 0;
     }
     // A write may be partial.
-    for (let at = 0; at < chunk.length; ) at += (await file.write(chunk, at)).bytesWritten;
+    for (let at = 0; at < chunk.length;) at += (await file.write(chunk, at)).bytesWritten;
     since += chunk.length;
   }
   await syncing;

@@ -67,7 +67,7 @@ export const byDaemon = async (
   } = {},
 ): Promise<Exit | undefined> => {
   // After a reload, one of the daemon's own cycles may do the work first.
-  for (let printed = '', changed = reloaded; ; ) {
+  for (let printed = '', changed = reloaded; ;) {
     const limits = { deadlineMs: Math.max(1, until - Date.now()) };
     const answer = await explainTimeout(askDaemon(ctx, 'POST', pathOf(selection), limits));
     if (answer === undefined) return undefined;

@@ -152,7 +152,7 @@ const runCycles = async (ctx: CommandContext, until: number): Promise<Exit> => {
     if (own.length > 0) await state.update((before) => dueAt(before, own, clock.now().wall));
     for (const { because, remedy } of leftBehind(state.now().services, agent.config.services).problems)
       ctx.stderr.write(`${because}: ${remedy}\n`);
-    for (let lastPrinted = '', changed = false; ; ) {
+    for (let lastPrinted = '', changed = false; ;) {
       await journal();
       const cycle = await agent.run(ctx.signal, undefined, selectionOf(ctx));
       // The last cycle of a wait has nothing to do, but this run had.

@@ -35,12 +35,7 @@ type SecurityCheck = 'certificate' | 'encryption' | 'privileges' | 'tls' | 'toke
 type SharedCheck = 'disk' | 'identity' | 'listen' | 'settings' | 'versions';
 
 export type PulsarCheck =
-  | ZookeeperCheck
-  | BookieCheck
-  | BrokerCheck
-  | ClientCheck
-  | SecurityCheck
-  | SharedCheck;
+  ZookeeperCheck | BookieCheck | BrokerCheck | ClientCheck | SecurityCheck | SharedCheck;
 
 /** `check` is as an agent has reported it, which may be of another release. */
 export const isCheck = ({ check }: { readonly check: string }, ...names: readonly PulsarCheck[]): boolean =>

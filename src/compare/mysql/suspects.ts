@@ -60,7 +60,7 @@ export const searchByKey = (pair: Pair, table: TableName, key: Key, hash: string
   async function* suspects(): Search['suspects'] {
     let rows = chunk.first;
     let range = await nextRange(pair.primary, undefined, rows);
-    for (let shortened = 0; shortened < 10; ) {
+    for (let shortened = 0; shortened < 10;) {
       const began = performance.now();
       const found = await examine(range, 2 * rows);
       const tookMs = performance.now() - began;

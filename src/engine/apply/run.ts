@@ -27,7 +27,7 @@ interface EndedStage {
 const circular = (stages: readonly PlannedStage[]): ReadonlySet<string> => {
   const names = new Set(stages.map((stage) => stage.name));
   const done = new Set<string>();
-  for (let before = -1; before !== done.size; ) {
+  for (let before = -1; before !== done.size;) {
     before = done.size;
     for (const stage of stages) {
       if (stage.dependsOn.every((name) => done.has(name) || !names.has(name))) done.add(stage.name);

@@ -45,8 +45,7 @@ export const leaveOf = (facts: Facts, hooked: boolean): Leave | undefined => {
 };
 
 export type ShutdownStep =
-  | { readonly kind: 'move' }
-  | { readonly kind: 'wait' | 'go'; readonly because: string };
+  { readonly kind: 'move' } | { readonly kind: 'wait' | 'go'; readonly because: string };
 
 /** The next step of a host that shuts down. */
 export const shutdownStep = (facts: Facts): ShutdownStep => {

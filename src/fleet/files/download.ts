@@ -20,7 +20,7 @@ export type Advance = (bytes: number, wasThere?: boolean) => void;
 const writeAt = async (file: string, bytes: Buffer, offset: number): Promise<void> => {
   const handle = await open(file, 'r+');
   try {
-    for (let done = 0; done < bytes.length; )
+    for (let done = 0; done < bytes.length;)
       done += (await handle.write(bytes, done, bytes.length - done, offset + done)).bytesWritten;
   } finally {
     await handle.close();

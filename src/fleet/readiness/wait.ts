@@ -148,7 +148,7 @@ export const wait = async (
   const range = { firstMs: 1.5 * request.pauseMs, capMs: 6 * request.pauseMs };
   let standings: readonly HostReadiness[] = [];
   let askAll = true;
-  for (let attempt = 1; ; ) {
+  for (let attempt = 1; ;) {
     const found: PolledRound = await roundOf(fleet, request, standings, askAll).catch((error: unknown) => ({
       standings,
       missing: [lostBy(error).because],

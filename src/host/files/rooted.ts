@@ -14,7 +14,7 @@ const linkAt = async (path: string): Promise<string | undefined> => {
 const resolveDirectory = async (root: string, directory: string): Promise<string> => {
   let parts = directory.split('/').filter((part) => part !== '');
   let here = '/';
-  for (let links = 0; parts.length > 0; ) {
+  for (let links = 0; parts.length > 0;) {
     const [next = '', ...rest] = parts;
     parts = rest;
     const target = await linkAt(join(root, here, next));

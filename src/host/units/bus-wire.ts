@@ -96,7 +96,7 @@ class Reader {
   #list(alignment: number, item: () => string): readonly string[] {
     const length = this.number();
     const items: string[] = [];
-    for (const end = this.take(0, alignment) + length; this.at < end; ) items.push(item());
+    for (const end = this.take(0, alignment) + length; this.at < end;) items.push(item());
     return items;
   }
 
@@ -141,7 +141,7 @@ export const decodeReply = (message: Buffer): Reply | undefined => {
   if (message[1] !== METHOD_RETURN && message[1] !== ERROR) return undefined;
   const reader = new Reader(message);
   const fields = new Map<number, Value>();
-  for (const end = FIXED + message.readUInt32LE(12); reader.at < end; )
+  for (const end = FIXED + message.readUInt32LE(12); reader.at < end;)
     fields.set(message.readUInt8(reader.take(1, 8)), reader.variant());
   const to = fields.get(field.replySerial);
   if (typeof to !== 'number') throw new Error('D-Bus: a reply names no call');

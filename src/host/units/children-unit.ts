@@ -213,7 +213,7 @@ export class ChildUnit {
 
   async #supervise(wanted: AbortSignal): Promise<void> {
     const { clock } = this.#deps;
-    for (let delayMs = 0; !wanted.aborted; ) {
+    for (let delayMs = 0; !wanted.aborted;) {
       const began = clock.now().mono;
       const ending = await this.#once(wanted);
       if (this.#stopping !== undefined) return;

@@ -152,7 +152,7 @@ export class IncrementalReader {
 
   /** For any result but `read`, the caller must read the whole record instead. */
   async #readNext(questions: RecordQueries): Promise<'read' | 'denied' | 'unforeseeable'> {
-    for (let isNews = true; isNews; ) {
+    for (let isNews = true; isNews;) {
       const names = this.#names();
       if (names === undefined) return 'unforeseeable';
       try {

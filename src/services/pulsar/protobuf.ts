@@ -50,7 +50,7 @@ export const varintAt = (bytes: Buffer, start: number): readonly [value: bigint,
 export const decodeMessage = (bytes: Buffer): Message => {
   const integers = new Map<number, bigint>();
   const sized: (readonly [number: number, value: Buffer])[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const [tag, start] = varintAt(bytes, at);
     const number = Number(tag >> 3n);
     const type = Number(tag & 7n);

@@ -142,7 +142,7 @@ describe('a host without a cluster', { timeout: 180_000 }, () => {
   it('runs each program as often as its restart policy says, and counts that', {
     timeout: 600_000,
   }, async () => {
-    const jobs = jobsOf(2, 3);
+    const jobs = await jobsOf(2, 3);
     await host().writeFile(
       '/etc/hostkeel/agent.yaml',
       JSON.stringify({ services: servicesOf(jobs, '/srv') }),

@@ -1,6 +1,6 @@
 /** Real children that are killed at random. The clock stands still unless the test moves it, but delays are real. */
 import { readdirSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it, vi } from 'vitest';
 import { systemClock } from '../../../src/host/clock/system.ts';
 import { forgetAfterMs, unitNameOf } from '../../../src/model/program.ts';
@@ -13,13 +13,15 @@ const services = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h'];
 const backoffMs = 1;
 const maxBackoffMs = 6;
 
-const rounds = fc.sample(
-  fc.record({
-    victims: fc.subarray(services, { minLength: 1, maxLength: 4 }),
-    signal: fc.constantFrom('SIGKILL', 'SIGTERM', 'SIGINT', 'SIGHUP'),
-    passes: fc.constantFrom(0, 0, 0, 0, 0, 1, forgetAfterMs / 2, forgetAfterMs - 1),
-  }),
-  { seed, numRuns: 1_000, unbiased: true },
+const rounds = await fc.sample(
+  fc.noBias(
+    fc.record({
+      victims: fc.subarray(services, { minLength: 1, maxLength: 4 }),
+      signal: fc.constantFrom('SIGKILL', 'SIGTERM', 'SIGINT', 'SIGHUP'),
+      passes: fc.constantFrom(0, 0, 0, 0, 0, 1, forgetAfterMs / 2, forgetAfterMs - 1),
+    }),
+  ),
+  { seed, numRuns: 1_000 },
 );
 
 const watched = () => {

@@ -72,7 +72,7 @@ it('backs up a server under write load, and verifies the backup', async () => {
   toBucket();
   const load = new AbortController();
   const writing = (async () => {
-    for (; !load.signal.aborted; ) await server.query(["INSERT INTO shop.orders (what) VALUES ('late')"]);
+    for (; !load.signal.aborted;) await server.query(["INSERT INTO shop.orders (what) VALUES ('late')"]);
   })();
   const taken = await done('now').finally(() => load.abort());
   await writing;

@@ -130,7 +130,7 @@ it('backs up a server under write load, then verifies and restores the backup', 
 }, async () => {
   const load = new AbortController();
   const writing = (async () => {
-    for (; !load.signal.aborted; ) await row("INSERT INTO shop.orders (what) VALUES ('late')");
+    for (; !load.signal.aborted;) await row("INSERT INTO shop.orders (what) VALUES ('late')");
   })();
   const manifest = await take().finally(() => load.abort());
   await writing;

@@ -135,7 +135,7 @@ describe('status', { timeout: 600_000 }, () => {
     void experience().then((result) => {
       met = result;
     });
-    for (let isTold = false; !isTold || met === undefined; ) {
+    for (let isTold = false; !isTold || met === undefined;) {
       const overview = await starved(() => statusOf(lab));
       expect(['degraded', 'unknown'], overview.sentence).toContain(overview.outcome);
       isTold = overview.outcome === 'degraded' && overview.sentence.includes(says);

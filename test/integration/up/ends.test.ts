@@ -22,7 +22,7 @@ const withServices = (services: object) =>
 describe('agent up', { timeout: 300_000 }, () => {
   it('runs each program as often as its restart policy says, and counts that', async () => {
     const here = project(installed, {});
-    const jobs = jobsOf(1, 6);
+    const jobs = await jobsOf(1, 6);
     here.write('hostkeel.yaml', JSON.stringify({ services: servicesOf(jobs, here.folder) }));
     const up = here.agent('up');
     const reload = async (): Promise<void> => {

@@ -26,7 +26,7 @@ export const fullListener = async () => {
   const place = { host: '127.0.0.1', port: await listening(child) };
   child.kill('SIGSTOP');
   const sockets: Socket[] = [];
-  for (let open = true; open; ) {
+  for (let open = true; open;) {
     const socket = connect(place);
     socket.on('error', () => undefined);
     sockets.push(socket);

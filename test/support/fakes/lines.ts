@@ -70,7 +70,7 @@ export class FakeLines implements Lines {
     ctx: CallContext,
   ): Promise<LineAnswer> {
     let text = first;
-    for (let at = 0; at + 4 <= text.length; ) {
+    for (let at = 0; at + 4 <= text.length;) {
       const rest = Buffer.from(text.slice(at), 'latin1');
       const end = 4 + rest.readUInt32BE(0);
       if (end > rest.length) break;

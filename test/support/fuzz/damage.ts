@@ -1,5 +1,5 @@
 /** Makes damaged input from valid input: by edits of its bytes, and of its values if it is JSON. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseJson } from '../../../src/lib/json.ts';
 
 const texts = [

@@ -1,5 +1,5 @@
 /** Fuzzes the parsers of what arrives over the network. docs/internals/fuzzing.md lists them. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { backupTargets } from './backups.ts';
 import { clusterTargets } from './cluster.ts';
 import { damaged } from './damage.ts';
@@ -40,7 +40,7 @@ export const fuzz = async (
     if (!(await read(sample))) throw new Error(`a sample is refused, ${shown(sample)}`);
   let accepted = 0;
   const inputs = fc.oneof(...valid.map((sample) => damaged(sample, growth)));
-  for (const input of fc.sample(inputs, { numRuns: runs, ...seeded })) {
+  for (const input of await fc.sample(inputs, { numRuns: runs, ...seeded })) {
     const before = process.threadCpuUsage();
     try {
       if (await read(input)) accepted += 1;

@@ -33,7 +33,7 @@ const answerOf = (input: Buffer): LineAnswer => ({ kind: 'answer', text: input.t
 /** A server that sends these packets, whatever it is asked. */
 const sending = (input: Buffer): Lines => ({
   ask: async ({ reply }) => {
-    for (let at = 0; at + 4 <= input.length; ) {
+    for (let at = 0; at + 4 <= input.length;) {
       const end = at + 4 + input.readUInt32BE(at);
       if (reply?.(input.subarray(at + 4, end)) === undefined) break;
       at = end;

@@ -1,5 +1,5 @@
 /** Instances by address, raft, the record and one agent that changes the voters, over any history of launches and losses. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect } from 'vitest';
 import { quorumOf } from '../../../src/cluster/members/digest.ts';
 import { mergeReading } from '../../../src/cluster/members/reading.ts';

@@ -38,7 +38,7 @@ const open = async (path: string): Promise<WebSocket | undefined> => {
 /** One message at a time, each until it is acknowledged. */
 const produce = async (): Promise<void> => {
   let sent: number | undefined;
-  for (let number = 0; !over; ) {
+  for (let number = 0; !over;) {
     const socket = await open(`producer/${topic}`);
     if (socket === undefined) {
       // Before the first message the broker may not have all of its metadata yet.

@@ -19,10 +19,7 @@ import { votersEntry, writerEntry } from './entries.ts';
 
 /** A rule of compaction, taken away. */
 export type Flaw =
-  | 'no seal'
-  | 'the first list goes'
-  | 'new instances count as gone'
-  | 'only one voter is asked for';
+  'no seal' | 'the first list goes' | 'new instances count as gone' | 'only one voter is asked for';
 
 interface Host {
   readonly id: string;

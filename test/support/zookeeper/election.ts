@@ -48,7 +48,7 @@ export class Election {
     if (leaders.length > 1) throw new Error(`servers ${leaders.map((s) => s.slot)} lead at once`);
     const [leader] = leaders;
     if (leader === undefined) return;
-    for (let isNew = true; isNew; ) {
+    for (let isNew = true; isNew;) {
       isNew = false;
       for (const server of running.filter((s) => s.leader === undefined && knows(s, leader))) {
         const following = running.filter((s) => s.leader === leader && hears(server, s));
@@ -65,7 +65,7 @@ export class Election {
     const votes = new Map(looking.map((s) => [s, s]));
     const voteOf = (server: Server): Server => votes.get(server) ?? server;
     const heardBy = (server: Server) => looking.filter((s) => s === server || hears(server, s));
-    for (let isNew = true; isNew; ) {
+    for (let isNew = true; isNew;) {
       isNew = false;
       for (const server of looking) {
         const heard = heardBy(server).map(voteOf);

@@ -1,5 +1,5 @@
 /** How counted statements are compared, ranked and shown. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { loadBetween } from '../../../src/activity/load.ts';
 import { type Order, queriesReport, rank } from '../../../src/activity/queries-report.ts';
@@ -77,7 +77,7 @@ it.each([
   ['COMMIT', 'COMMIT'],
 ])('without root, %j is shown as %j', (text, seen) => expect(withoutValues(text, 'postgresql')).toBe(seen));
 
-it('no value of any statement reaches a caller without root', () => {
+it('no value of any statement reaches a caller without root', async () => {
   const value = fc.constantFrom(
     "'ann'",
     "E'ann'",
@@ -90,7 +90,7 @@ it('no value of any statement reaches a caller without root', () => {
     '-- ann\n',
   );
   const word = fc.constantFrom('SELECT', 'a', 't1', '$1', '?', '(', ')', ',', '=', 'WITH', 'COPY', '`é`');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.oneof(value, word)), fc.constantFrom('postgresql', 'mysql'), (words, syntax) => {
       expect(withoutValues(words.join(' '), syntax)).not.toMatch(/ann|4711/);
     }),

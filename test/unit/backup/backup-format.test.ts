@@ -29,7 +29,7 @@ it('can be decoded from the documented format alone', async () => {
   ]);
   const records: Buffer[] = [];
   let rest = Buffer.concat(volumes.map(({ name }) => readFileSync(fileOf(id, name))));
-  for (let isLast = false; !isLast; ) {
+  for (let isLast = false; !isLast;) {
     const end = 4 + (rest.readUInt32BE() & 0x7fff_ffff);
     const nonce = Buffer.from(records.length.toString(16).padStart(24, '0'), 'hex');
     const cipher = createDecipheriv('aes-256-gcm', key, nonce)

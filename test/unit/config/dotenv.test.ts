@@ -1,6 +1,6 @@
 /** `.env` files as people write them, and what a service does with their values. */
 import { inspect } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { parseDotenv } from '../../../src/config/dotenv.ts';
 import { loadConfig } from '../../../src/config/load.ts';
@@ -55,14 +55,14 @@ it('stops a value that doubles in each line', () => {
   expect(parse(`A=x\n${'A=$A$A\n'.repeat(100)}`).problem).toMatchObject({ at: { line: 18 } });
 });
 
-it('never throws, and reads back any value in double quotes', () => {
+it('never throws, and reads back any value in double quotes', async () => {
   const unit = fc.constantFrom(...'A=\n\r"\'\\$#{} nü\u2028', 'A=', ':-', '$HOME');
   const holds = (text: string): void => {
     parse(`A=${text}`);
     const quoted = text.replaceAll(/["\\$]/g, '\\$&').replaceAll('\r', '\\r');
     expect(Object.fromEntries(parse(`A="${quoted}"\nB=1`).values)).toEqual({ A: text, B: '1' });
   };
-  fc.assert(fc.property(fc.string({ unit, maxLength: 30 }), holds), { numRuns: 1_000 });
+  await fc.assert(fc.property(fc.string({ unit, maxLength: 30 }), holds), { numRuns: 1_000 });
 });
 
 describe('env_file', () => {

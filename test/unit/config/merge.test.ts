@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseConfigDocument } from '../../../src/config/document.ts';
 import { mergeDocuments, placeOf } from '../../../src/config/merge.ts';
@@ -98,8 +98,8 @@ describe('a path', () => {
     expect(value).toEqual({ a: [{ b: 1 }, 2] });
   });
 
-  it('leads back to every leaf that was found', () => {
-    fc.assert(
+  it('leads back to every leaf that was found', async () => {
+    await fc.assert(
       fc.property(fc.jsonValue({ maxDepth: 4 }), (json) => {
         const value = json as Json;
         for (const leaf of leavesOf(value)) expect(valueAt(value, leaf.path)).toEqual(leaf.value);

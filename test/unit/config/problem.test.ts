@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ConfigProblems, type Problem, showProblem, sortProblems } from '../../../src/config/problem.ts';
 import { OperatorError } from '../../../src/model/errors.ts';
@@ -88,7 +88,7 @@ describe('an empty or broken file', () => {
       '#',
     );
     await fc.assert(
-      fc.asyncProperty(fc.array(line, { maxLength: 10 }), async (lines) => {
+      fc.property(fc.array(line, { maxLength: 10 }), async (lines) => {
         const outcome = await load(lines.join('\n')).catch((error: unknown) => error);
         if (!(outcome instanceof ConfigProblems)) {
           expect(outcome).toHaveProperty('config');

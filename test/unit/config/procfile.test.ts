@@ -1,5 +1,5 @@
 /** What `agent up` makes of a Procfile, and says to the files of other tools. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { Parser } from 'yaml';
 import { showProblem } from '../../../src/config/problem.ts';
@@ -100,5 +100,5 @@ it('loads any Procfile, or says what is wrong with it', async () => {
       ({ loaded }) => 'web' in loaded.config.services,
       (error: unknown) => error instanceof OperatorError,
     );
-  await fc.assert(fc.asyncProperty(fc.string({ unit }), holds), { numRuns: 300 });
+  await fc.assert(fc.property(fc.string({ unit }), holds), { numRuns: 300 });
 });

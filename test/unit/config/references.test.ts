@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ConfigProblems } from '../../../src/config/problem.ts';
 import { factsLookup, placeholders, referenceNames, resolveWith } from '../../../src/config/references.ts';
@@ -81,8 +81,8 @@ describe('a reference', () => {
     expect(value).toEqual({ a: '${instance.zone}' });
   });
 
-  it('leaves everything without one as it is', () => {
-    fc.assert(
+  it('leaves everything without one as it is', async () => {
+    await fc.assert(
       fc.property(fc.jsonValue({ maxDepth: 3 }), (json) => {
         fc.pre(!JSON.stringify(json).includes('${'));
         expect(resolveWith(json as Json, placeholders)).toEqual({ value: json, leaves: [], problems: [] });

@@ -1,5 +1,5 @@
 /** Templates with secrets: whatever the texts, tags and passwords are, only a written reference opens a secret. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { resolveWith } from '../../../src/config/references.ts';
 import {
@@ -45,7 +45,7 @@ const open = (template: string, tag: string, password: string) => {
   return secretText(text, { name: 'test', version: '1', credentials });
 };
 
-it('puts each value in its place, and takes none of them for a reference', () => {
+it('puts each value in its place, and takes none of them for a reference', async () => {
   const names = [
     'secret.db',
     'secret.db.username',
@@ -61,7 +61,7 @@ it('puts each value in its place, and takes none of them for a reference', () =>
       fc.constantFrom(...names),
     ),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(parts, awkward, awkward, (given, tag, password) => {
       const values = [password, 'shop', tag, tag, password, folders.data];
       const template = given
@@ -73,9 +73,9 @@ it('puts each value in its place, and takes none of them for a reference', () =>
   );
 });
 
-it('opens no secret for a tag, whatever stands around it', () => {
+it('opens no secret for a tag, whatever stands around it', async () => {
   const marked = fc.string({ unit: fc.constantFrom(...pieces, '\ufdd0', '\ufdd1', 'password db') });
-  fc.assert(
+  await fc.assert(
     fc.property(marked, (tag) => {
       const text = open('${instance.tags.T}{secret.db}${vars.tag}${vars.tag | json}', tag, 'Pa55') ?? [];
       expect(reveal(text)).not.toContain('Pa55');
@@ -83,8 +83,8 @@ it('opens no secret for a tag, whatever stands around it', () => {
   );
 });
 
-it('escapes a value for its format, and shows no secret', () => {
-  fc.assert(
+it('escapes a value for its format, and shows no secret', async () => {
+  await fc.assert(
     fc.property(awkward, (text) => {
       const password = `Pa55${text}`;
       const made = open(
@@ -102,8 +102,8 @@ it('has no text while the secret lacks a key, also one that every object has', (
   expect(open('${secret.constructor}', '', '')).toBeUndefined();
 });
 
-it('takes any password out of a database URL', () => {
-  fc.assert(
+it('takes any password out of a database URL', async () => {
+  await fc.assert(
     fc.property(awkward, (text) => {
       const encoded = new Secret('db', '1', encodeURIComponent(text));
       for (const [before, after, rest] of [
@@ -118,8 +118,8 @@ it('takes any password out of a database URL', () => {
   );
 });
 
-it('splits a command line into the words that were quoted', () => {
-  fc.assert(
+it('splits a command line into the words that were quoted', async () => {
+  await fc.assert(
     fc.property(fc.array(awkward.map((text) => text.replaceAll('\n', ''))), (words) => {
       expect(wordsOf(words.map((word) => `'${word.replaceAll("'", `'"'"'`)}'`).join(' '))).toEqual(words);
     }),

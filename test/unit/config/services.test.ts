@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { findCycles, selectServices } from '../../../src/config/services.ts';
 import { OperatorError } from '../../../src/model/errors.ts';
@@ -71,9 +71,9 @@ describe('the cycles of a graph', () => {
     expect(findCycles(graph({ a: ['b', 'c'], b: ['d'], c: ['d'], d: [] }))).toEqual([]);
   });
 
-  it('are exactly those of graphs that have no order', () => {
-    const name = fc.constantFrom('a', 'b', 'c', 'd', 'e');
-    fc.assert(
+  it('are exactly those of graphs that have no order', async () => {
+    const name = fc.constantFrom<string>('a', 'b', 'c', 'd', 'e');
+    await fc.assert(
       fc.property(fc.dictionary(name, fc.uniqueArray(name, { maxLength: 3 })), (edges) => {
         const cycles = findCycles(graph(edges));
         for (const cycle of cycles) {

@@ -1,5 +1,5 @@
 /** YAML as people type, paste and save it: it is read as it looks, or the cause is named at its place. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseConfigDocument } from '../../../src/config/document.ts';
 import { showProblem } from '../../../src/config/problem.ts';
@@ -75,9 +75,9 @@ describe('a file as it was saved', () => {
       }
   });
 
-  it('has a place in the file for each problem, whatever it holds', () => {
+  it('has a place in the file for each problem, whatever it holds', async () => {
     const piece = fc.constantFrom(...'\n\r\t :-#"\'|[{`a\u00a0\u200b\u201c\ufeff', '```', ': ', '\n  ');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(piece, { maxLength: 30 }), (pieces) => {
         const text = pieces.join('');
         for (const { at } of parse(text).problems)

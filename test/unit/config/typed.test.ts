@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { validateTyped } from '../../../src/config/typed.ts';
@@ -74,7 +74,7 @@ describe('a value with resolved references', () => {
     ]);
   });
 
-  it('is never changed where it is right already', () => {
+  it('is never changed where it is right already', async () => {
     const right = fc.record(
       {
         count: fc.integer({ min: 1 }),
@@ -85,7 +85,7 @@ describe('a value with resolved references', () => {
       },
       { requiredKeys: [] },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(right, fc.boolean(), (value, offline) => {
         const result = validate(
           value,

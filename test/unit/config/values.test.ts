@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { describeFound, explainIssue } from '../../../src/config/explain.ts';
@@ -82,9 +82,9 @@ describe('a value', () => {
     expect(['128.0.0.1', '0.0.0.0', '[::]', 'auto', '127.x'].some(isLoopback)).toBe(false);
   });
 
-  it('never makes a schema throw, whatever it is', () => {
+  it('never makes a schema throw, whatever it is', async () => {
     const schemas = [duration(), size(), ipv4(), listen, name('n'), text('t'), absolutePath('p')];
-    fc.assert(
+    await fc.assert(
       fc.property(fc.anything(), fc.constantFrom(...schemas), (value, schema) => {
         const result = schema.safeParse(value, { error: explainIssue });
         if (!result.success) expect(result.error.issues[0]?.message).toMatch(/^(is missing: )?expected /);

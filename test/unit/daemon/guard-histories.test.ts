@@ -1,5 +1,5 @@
 /** The real guard on a host where anything dies, hangs or comes late: no older writer outlives the arithmetic of the lease rule. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { fenceEnd } from '../../../src/failover/lease/terms.ts';
 import { defaultTerms } from '../../../src/model/lease.ts';
@@ -50,7 +50,7 @@ const lastOpen = async (seed: number, before: Events, later: Events): Promise<nu
 it('fences an old primary within the time that its successor waits', async () => {
   const latest: number[] = [];
   await fc.assert(
-    fc.asyncProperty(fc.nat(), events, events, async (seed, before, later) => {
+    fc.property(fc.nat(), events, events, async (seed, before, later) => {
       latest.push(await lastOpen(seed, before, later));
       expect(latest.at(-1)).toBeLessThan(fenceEnd(0, defaultTerms));
     }),

@@ -1,5 +1,5 @@
 /** How far a host has come by its answers, and whose turn it is in a roll. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { stateOf } from '../../../src/fleet/aws/run-command.ts';
 import { type HostReadiness, hostReadinessOf, reached } from '../../../src/fleet/readiness/levels.ts';
@@ -102,8 +102,8 @@ describe('a host with an agent', () => {
     expect(lines.join('\n')).toMatch(/^READY.*\nwarning: .*a.yaml differs/);
   });
 
-  it('is not healthy by an answer that cannot be read', () => {
-    fc.assert(
+  it('is not healthy by an answer that cannot be read', async () => {
+    await fc.assert(
       fc.property(
         fc.oneof(fc.string(), fc.json()),
         fc.string({ unit: fc.constantFrom('\0', 'agent', 'check', '0', '{}') }),
@@ -146,7 +146,7 @@ it('a roll takes one role and zone at a time, then the leader, and the primary l
     }),
   );
   const steps: string[] = [];
-  for (let left = all.map(({ host }) => host.id); left.length > 0; ) {
+  for (let left = all.map(({ host }) => host.id); left.length > 0;) {
     const step = nextStep(all, left, 5).map(({ host }) => host);
     steps.push(step.map(({ label }) => label).join(' '));
     left = left.filter((id) => !step.some((host) => host.id === id));

@@ -1,6 +1,6 @@
 /** What hosts and tags say stays text: in a terminal, in a shell, and as a path on the operator's machine. */
 import { execFileSync } from 'node:child_process';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { parseListing } from '../../../src/fleet/files/pull.ts';
 import { progressOf } from '../../../src/fleet/files/transfer.ts';
@@ -33,15 +33,15 @@ const pieces = [
 ];
 const nasty = fc.array(fc.constantFrom(...pieces)).map((all) => all.join(''));
 
-it('a shell gets each quoted word back, and SSM sees no parameter in it', () => {
-  const words = fc.sample(nasty, 200);
+it('a shell gets each quoted word back, and SSM sees no parameter in it', async () => {
+  const words = await fc.sample(nasty, { numRuns: 200 });
   const script = `printf '%s\\0' ${words.map(quoted).join(' ')}`;
   expect(script).not.toContain('{{');
   expect(execFileSync('sh', ['-c', script], { encoding: 'utf8' }).split('\0').slice(0, -1)).toEqual(words);
 });
 
-it('no control character is shown, in text or in JSON', () => {
-  fc.assert(
+it('no control character is shown, in text or in JSON', async () => {
+  await fc.assert(
     fc.property(nasty, (text) => {
       expect(safe(text) + safeJson(text)).not.toMatch(/[\p{Cc}\u202e]/u);
       expect(JSON.parse(safeJson(text))).toBe(text);
@@ -49,8 +49,8 @@ it('no control character is shown, in text or in JSON', () => {
   );
 });
 
-it('output has the same lines wherever its pieces end', () => {
-  fc.assert(
+it('output has the same lines wherever its pieces end', async () => {
+  await fc.assert(
     fc.property(nasty, fc.nat(), (text, number) => {
       const bytes = Buffer.from(text);
       const cut = number % (bytes.length + 1);
@@ -63,8 +63,8 @@ it('output has the same lines wherever its pieces end', () => {
   );
 });
 
-it('each host has a label of its own, which is one harmless name of a folder', () => {
-  fc.assert(
+it('each host has a label of its own, which is one harmless name of a folder', async () => {
+  await fc.assert(
     fc.property(fc.array(nasty), (names) => {
       const labels = labelled(names.map((Name, n) => instance(n, { Name }))).map(({ label }) => label);
       expect(new Set(labels.map((label) => label.toLowerCase())).size).toBe(names.length);
@@ -98,14 +98,14 @@ it('a named host that lacks a selected tag is not said to be missing from the re
   await expect(need('database')).rejects.toThrow(/named "database"$/);
 });
 
-it("a host's list of files never leads out of its folder", () => {
+it("a host's list of files never leads out of its folder", async () => {
   const record = (path: string): string => `5 4755 ${'0'.repeat(64)} ${path}\0`;
   expect(parseListing(record('/srv/out/a\nb'), '/srv/out', 'here')).toMatchObject([
     { local: 'here/out/a\nb', bytes: 5, mode: 0o755 },
   ]);
   for (const path of ['/srv/out/../../x', '/srv/outer', '/etc/passwd'])
     expect(parseListing(record(path), '/srv/out', 'here')).toBeUndefined();
-  fc.assert(
+  await fc.assert(
     fc.property(nasty, (rest) => {
       for (const { local } of parseListing(record(`/srv/out/${rest}`), '/srv/out', 'here') ?? [])
         expect(local).toMatch(/^here\/out\//);

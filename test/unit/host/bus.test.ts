@@ -1,7 +1,7 @@
 /** systemd's bus: what a reply may hold, and when systemctl is asked instead. The contract suite asks a real systemd. */
 import { randomUUID } from 'node:crypto';
 import { createServer, type Socket } from 'node:net';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { type Bus, systemdBus } from '../../../src/host/units/bus.ts';
 import { type Read, showByBus } from '../../../src/host/units/bus-show.ts';
@@ -27,7 +27,7 @@ describe('a message', () => {
     expect([decodeReply(reply), decodeReply(signal)]).toEqual([{ to: 1, value: 'ok' }, undefined]);
   });
 
-  it('that is damaged is read or refused in words, and nothing beyond it is read', () => {
+  it('that is damaged is read or refused in words, and nothing beyond it is read', async () => {
     const damage = fc.array(fc.tuple(fc.nat(reply.length - 1), fc.nat(255)), { maxLength: 4 });
     const holds = fc.property(damage, (changes) => {
       const message = Buffer.from(reply);
@@ -38,7 +38,7 @@ describe('a message', () => {
         expect(String(error)).toMatch(/^Error: D-Bus: /);
       }
     });
-    fc.assert(holds, { seed: 1, numRuns: 1_000 });
+    await fc.assert(holds, { seed: 1, numRuns: 1_000 });
   });
 });
 

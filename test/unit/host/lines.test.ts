@@ -1,5 +1,5 @@
 /** A child's output becomes the same lines, however the pipe cuts it. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { lineSplitter, MAX_LINE } from '../../../src/host/processes/lines.ts';
 
@@ -13,8 +13,8 @@ const part = fc.oneof(
   fc.constantFrom('\n', '\r\n', '\r', 'ü', '😀', 'x'.repeat(MAX_LINE - 1)).map((text) => Buffer.from(text)),
 );
 
-it('loses no character, cuts none in two, and keeps each line within its limit', () => {
-  fc.assert(
+it('loses no character, cuts none in two, and keeps each line within its limit', async () => {
+  await fc.assert(
     fc.property(fc.array(part), fc.array(fc.nat()), (parts, places) => {
       const bytes = Buffer.concat(parts);
       const cuts = [0, ...places.map((at) => at % (bytes.length + 1)).toSorted((a, b) => a - b)];

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import { redactLines, unifiedDiff } from '../../../src/lib/diff.ts';
 
@@ -47,11 +47,11 @@ describe('a unified diff', () => {
     );
   });
 
-  it('is understood by patch(1), whatever the texts', () => {
+  it('is understood by patch(1), whatever the texts', async () => {
     const text = fc
       .array(fc.constantFrom('a', 'b', 'c', 'd'), { minLength: 1, maxLength: 20 })
       .map((l) => `${l.join('\n')}\n`);
-    fc.assert(
+    await fc.assert(
       fc.property(text, text, (before, after) => {
         fc.pre(before !== after);
         expect(patched(before, unifiedDiff('f', before, after))).toBe(after);

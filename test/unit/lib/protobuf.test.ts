@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { decodeMessage, encodeMessage } from '../../../src/services/pulsar/protobuf.ts';
 
@@ -7,9 +7,9 @@ it('writes the examples of the encoding guide', () => {
   expect(encodeMessage([1, -2]).toString('hex')).toBe('08feffffffffffffffff01');
 });
 
-it('reads what it wrote, beside fields of fixed size', () => {
+it('reads what it wrote, beside fields of fixed size', async () => {
   const fixed = Buffer.from('1901020304050607082501020304', 'hex');
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n }),
       fc.array(fc.string()),
@@ -23,7 +23,7 @@ it('reads what it wrote, beside fields of fixed size', () => {
   );
 });
 
-it('throws nothing but a RangeError at noise', () => {
+it('throws nothing but a RangeError at noise', async () => {
   const thrown = (bytes: Uint8Array): unknown => {
     try {
       return void decodeMessage(Buffer.from(bytes));
@@ -31,7 +31,7 @@ it('throws nothing but a RangeError at noise', () => {
       return error instanceof RangeError ? undefined : error;
     }
   };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array(), (bytes) => thrown(bytes) === undefined),
     { numRuns: 2_000 },
   );

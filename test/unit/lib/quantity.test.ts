@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseDuration, parseSize, showDuration, showSize } from '../../../src/lib/quantity.ts';
 
@@ -75,8 +75,8 @@ describe('a size', () => {
     ]);
   });
 
-  it('that is shown can be read again, to a twentieth', () => {
-    fc.assert(
+  it('that is shown can be read again, to a twentieth', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 2 ** 45 }), (bytes) => {
         const again = parseSize(showSize(bytes)) ?? 0;
         expect(Math.abs(again - bytes) / bytes).toBeLessThan(0.06);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { didYouMean, distance, nearest } from '../../../src/lib/suggest.ts';
 
@@ -16,8 +16,8 @@ describe('the distance between two names', () => {
     expect(distance(a, b)).toBe(edits);
   });
 
-  it('is the same in both directions, and zero only between equal names', () => {
-    fc.assert(
+  it('is the same in both directions, and zero only between equal names', async () => {
+    await fc.assert(
       fc.property(fc.string({ maxLength: 12 }), fc.string({ maxLength: 12 }), (a, b) => {
         expect(distance(a, b)).toBe(distance(b, a));
         expect(distance(a, b) === 0).toBe(a === b);

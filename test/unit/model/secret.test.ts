@@ -1,6 +1,6 @@
 /** Secrets: how they are shown, written into other languages, derived and compared without being opened. */
 import { inspect } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { reveal } from '../../../src/host/reveal.ts';
 import {
@@ -49,10 +49,10 @@ describe('an encoded secret', () => {
     expect(reveal([encodeSecret(secret, 'cnf')])).toBe('hunter2\\"\\\\\'\\n');
   });
 
-  it('never breaks out of its quotes', () => {
+  it('never breaks out of its quotes', async () => {
     const open = { json: /(?<!\\)(?:\\\\)*"/, cnf: /(?<!\\)(?:\\\\)*"/ } as const;
     const unit = fc.constantFrom('"', "'", '\\', '\n', '\0', 'a', 'é', '\u{1f600}');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string({ unit }), (value) => {
         expect(encodeText(value, 'json')).not.toMatch(open.json);
         expect(encodeText(value, 'cnf')).not.toMatch(open.cnf);

@@ -46,7 +46,7 @@ const walkBack = (
 /** The newest log may come from a lagging server. Other logs then continue from its end. */
 const onwards = (upTo: Point, logs: readonly StoredLog[]): readonly Step[] => {
   const steps: Step[] = [];
-  for (let after = upTo; ; ) {
+  for (let after = upTo; ;) {
     const log = logs.findLast((one) => holds(one, after) && (endOf(one)?.number ?? 0) > after.number);
     const end = log && endOf(log);
     if (log === undefined || end === undefined) return steps;

@@ -41,7 +41,7 @@ export const byteReader = (source: AsyncIterable<Buffer>): ByteReader => {
     some,
     read: async (size) => {
       const parts: Buffer[] = [];
-      for (let missing = size; missing > 0; ) {
+      for (let missing = size; missing > 0;) {
         const part = await some(missing);
         if (part.length === 0) break;
         missing -= part.length;

@@ -18,7 +18,7 @@ const storeOne = async (reader: ByteReader, first: Buffer, name: string, place: 
   const hash = createHash('sha256');
   let bytes = 0;
   async function* body(): AsyncGenerator<Buffer> {
-    for (let piece = first; piece.length > 0; ) {
+    for (let piece = first; piece.length > 0;) {
       place.signal.throwIfAborted();
       hash.update(piece);
       bytes += piece.length;

@@ -12,8 +12,7 @@ const MAX_MESSAGE = 65_536;
 export const pieceBytes = 256 * 1024;
 
 export type Frame =
-  | { readonly kind: 'data'; readonly data: Buffer }
-  | { readonly kind: 'message'; readonly message: Fields };
+  { readonly kind: 'data'; readonly data: Buffer } | { readonly kind: 'message'; readonly message: Fields };
 
 const headOf = (kind: number, length: number): Buffer => {
   const head = Buffer.allocUnsafe(HEAD);

@@ -35,8 +35,7 @@ const incomplete = (what: string, why: string): ProviderError =>
 const action = 'autoscaling:DescribeAutoScalingGroups';
 
 type Asked =
-  | { readonly AutoScalingGroupNames: string[] }
-  | { readonly Filters: { Name: string; Values: string[] }[] };
+  { readonly AutoScalingGroupNames: string[] } | { readonly Filters: { Name: string; Values: string[] }[] };
 
 const questionOf = (selection: Selection): Asked =>
   'name' in selection

@@ -41,7 +41,7 @@ const someOf = <T>(all: readonly T[], count: number, seed: number): readonly T[]
 /** The metadata of some ledgers, by their paths. */
 function* someLedgers({ names, seed, again }: Sampling): Walk<ReadonlyMap<string, string>> {
   const ledgers: string[] = [];
-  for (let paths = below(root, names); paths.length > 0; ) {
+  for (let paths = below(root, names); paths.length > 0;) {
     ledgers.push(...someOf(paths.filter(isLedger), most.metadata, seed));
     const children = someOf(
       paths.filter((path) => !isLedger(path)),

@@ -59,7 +59,7 @@ const sizes: { readonly [tag: number]: number } = {
 const textsIn = (file: Buffer): readonly string[] => {
   const texts: string[] = [];
   const bytes = file.toString('latin1');
-  for (let at = 10, left = file.readUInt16BE(8) - 1; left > 0; ) {
+  for (let at = 10, left = file.readUInt16BE(8) - 1; left > 0;) {
     const tag = bytes.charCodeAt(at);
     const size = tag === utf8 ? 2 + bytes.charCodeAt(at + 1) * 256 + bytes.charCodeAt(at + 2) : sizes[tag];
     if (size === undefined || !(at + size < bytes.length))

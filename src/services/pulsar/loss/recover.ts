@@ -65,7 +65,7 @@ const follow = async (
   earlier: string | undefined,
 ): Promise<void> => {
   const counter = new Counter();
-  for (let said = ''; (await presentOrder(recovery)) !== undefined; ) {
+  for (let said = ''; (await presentOrder(recovery)) !== undefined;) {
     const { active, invocation } = await unitState(recovery, keptUnit);
     const line = await progressOf(recovery, counter, bookie).catch(() => 'ZooKeeper does not answer');
     if (active === 'failed' && invocation !== earlier) {

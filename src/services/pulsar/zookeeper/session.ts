@@ -63,7 +63,7 @@ export interface Reply {
 /** The replies by request number. */
 const repliesIn = (bytes: Buffer): ReadonlyMap<number, Reply> => {
   const packets: Buffer[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const packet = field(bytes, at);
     packets.push(packet);
     at += 4 + packet.length;
@@ -84,8 +84,7 @@ const noAnswerReasons: { readonly [kind: string]: string } = {
 };
 
 export type SessionAnswer<T> =
-  | { readonly kind: 'read'; readonly value: T }
-  | { readonly kind: 'none'; readonly because: string };
+  { readonly kind: 'read'; readonly value: T } | { readonly kind: 'none'; readonly because: string };
 
 /** `take` looks up replies by request number, and throws a RangeError if one is unusable. */
 export const readSession = <T>(

@@ -23,8 +23,7 @@ export interface Znodes {
 }
 
 export type ZnodesAnswer =
-  | { readonly kind: 'read'; readonly nodes: Znodes }
-  | { readonly kind: 'none'; readonly because: string };
+  { readonly kind: 'read'; readonly nodes: Znodes } | { readonly kind: 'none'; readonly because: string };
 
 const operation = { data: 4, children: 8 } as const;
 const noNode = -101;
@@ -42,7 +41,7 @@ export const askZnodes = (paths: ZnodePaths): Pick<LineQuestion, 'line' | 'encod
 
 const namesIn = (bytes: Buffer): readonly string[] => {
   const names: string[] = [];
-  for (let at = 4; names.length < bytes.readInt32BE(0); ) {
+  for (let at = 4; names.length < bytes.readInt32BE(0);) {
     const name = field(bytes, at);
     names.push(name.toString());
     at += 4 + name.length;

@@ -72,7 +72,7 @@ export const describeTls = (name: string, programs: () => Promise<Programs>): vo
     /** A step may follow from what another host has published or replicated, although that one took none. */
     const settle = async (hosts = lab.hosts) => {
       const count = () => hosts.flatMap(({ steps }) => steps).length;
-      for (let quiet = 0; quiet < 2; ) {
+      for (let quiet = 0; quiet < 2;) {
         const before = count();
         await lab.settle(hosts, 60_000);
         if (hosts === lab.hosts) await inStep();

@@ -1,5 +1,5 @@
 /** What may befall the world of the model, and how a history is played. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { orderSwitchover } from './election.ts';
 import { killAgent } from './host.ts';
 import { befallByPerson, type PersonKind } from './promotions.ts';

@@ -1,5 +1,5 @@
 /** The last resort in the model: instances are stopped and started, Orchestrator forgets, and persons promote hosts. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { decidePromotion } from '../../../../src/failover/promotion/decide.ts';
 import type { Event, History } from './events.ts';
 import { powerOff } from './events.ts';

@@ -2,7 +2,7 @@
  * What surrounds the agents of the model, and changes: a configuration that mentions no database any more, a file that has
  * the server boot writable, guards that are missing, a store that answers with what was. And what holds all the same.
  */
-import type fc from 'fast-check';
+import type * as fc from 'fast-check';
 import { type History, histories } from './events.ts';
 import type { Host } from './host.ts';
 import type { World } from './world.ts';

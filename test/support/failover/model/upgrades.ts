@@ -1,5 +1,5 @@
 /** Histories in which hosts go over to the next version one after another, in any order and at any time. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type History, histories, play } from './events.ts';
 import { killAgent } from './host.ts';
 import type { Change } from './versions.ts';

@@ -2,7 +2,7 @@
  * Changes of the voters in the model: the agent beside raft's leader plans them with the code itself, from what it sees,
  * which may be old by now. Each new list is held to its rule with full knowledge of every disk.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { quorumOf } from '../../../../src/cluster/members/digest.ts';
 import { encode } from '../../../../src/cluster/record/entries.ts';
 import type { MembershipChange } from '../../../../src/cluster/voters/change-view.ts';

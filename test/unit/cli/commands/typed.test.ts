@@ -1,5 +1,5 @@
 /** A command line means what was typed, or is refused. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { command as fleet } from '../../../../src/cli/commands/fleet.ts';
 import { table } from '../../../../src/cli/commands/table.ts';
@@ -42,7 +42,7 @@ it('a program gets all of its words after --, and without it all or is not run',
     fc.constantFrom(...ours),
   );
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.constantFrom('run', 'rolling run'),
       fc.array(word, { maxLength: 4 }),
       async (action, words) => {

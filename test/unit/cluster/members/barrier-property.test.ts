@@ -1,5 +1,5 @@
 /** The barrier over random beginnings: hosts that appear, disappear, see part of the others, and race to claim. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { countedMembers, digest, quorumOf } from '../../../../src/cluster/members/digest.ts';
 import { mergeReading } from '../../../../src/cluster/members/reading.ts';
@@ -167,8 +167,8 @@ class World {
 }
 
 describe('the bootstrap barrier over random beginnings', () => {
-  it('claims only complete lists that a majority of reachable agents sees, and holds on to the first', () => {
-    fc.assert(
+  it('claims only complete lists that a majority of reachable agents sees, and holds on to the first', async () => {
+    await fc.assert(
       fc.property(
         fc.constantFrom(3, 5, 7),
         fc.array(event, { minLength: 30, maxLength: 160 }),
@@ -186,8 +186,8 @@ describe('the bootstrap barrier over random beginnings', () => {
     );
   });
 
-  it('claims something once faults stop, unless a list exists', () => {
-    fc.assert(
+  it('claims something once faults stop, unless a list exists', async () => {
+    await fc.assert(
       fc.property(fc.constantFrom(3, 5, 7), fc.array(event, { maxLength: 80 }), (desired, events) => {
         const world = new World(desired);
         for (const e of events) world.apply(e);
@@ -198,14 +198,14 @@ describe('the bootstrap barrier over random beginnings', () => {
     );
   });
 
-  it('is exercised: random starts do lead to claims before they settle', () => {
-    const claims = fc
-      .sample(fc.array(event, { minLength: 120, maxLength: 160 }), { numRuns: 200, seed: 7 })
-      .map((events) => {
-        const world = new World(3);
-        for (const e of events) world.apply(e);
-        return world.claims;
-      });
+  it('is exercised: random starts do lead to claims before they settle', async () => {
+    const claims = (
+      await fc.sample(fc.array(event, { minLength: 120, maxLength: 160 }), { numRuns: 200, seed: 7 })
+    ).map((events) => {
+      const world = new World(3);
+      for (const e of events) world.apply(e);
+      return world.claims;
+    });
     expect(claims.filter((n) => n > 0).length).toBeGreaterThan(5);
   });
 });

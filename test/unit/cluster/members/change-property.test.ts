@@ -1,5 +1,5 @@
 /** Membership changes over random histories of launches, terminations, hangs, partial readings and crashes. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { quorumOf } from '../../../../src/cluster/members/digest.ts';
 import { event, World } from '../../../support/membership/change-world.ts';
@@ -8,8 +8,8 @@ const histories = (minLength: number) =>
   fc.tuple(fc.constantFrom(3, 5, 7), fc.array(event, { minLength, maxLength: 120 }));
 
 describe('membership changes over random histories', () => {
-  it('happen one at a time, keep a quorum, remove only gone hosts and add only reachable ones', () => {
-    fc.assert(
+  it('happen one at a time, keep a quorum, remove only gone hosts and add only reachable ones', async () => {
+    await fc.assert(
       fc.property(histories(20), ([expected, events]) => {
         const world = new World(expected);
         for (const e of events) world.apply(e);
@@ -18,8 +18,8 @@ describe('membership changes over random histories', () => {
     );
   });
 
-  it('come to an end when faults stop: every voter lives and the list is full, or an operator is asked', () => {
-    fc.assert(
+  it('come to an end when faults stop: every voter lives and the list is full, or an operator is asked', async () => {
+    await fc.assert(
       fc.property(histories(0), ([expected, events]) => {
         const world = new World(expected);
         for (const e of events) world.apply(e);
@@ -35,8 +35,8 @@ describe('membership changes over random histories', () => {
     );
   });
 
-  it('ask an operator only when the majority of the voters was lost', () => {
-    fc.assert(
+  it('ask an operator only when the majority of the voters was lost', async () => {
+    await fc.assert(
       fc.property(histories(40), ([expected, events]) => {
         const world = new World(expected);
         for (const e of events) world.apply(e);
@@ -52,8 +52,8 @@ describe('membership changes over random histories', () => {
     );
   });
 
-  it('are exercised: random histories do change the list, and crash in the middle of a change', () => {
-    const samples = fc.sample(histories(100), { numRuns: 100, seed: 11 });
+  it('are exercised: random histories do change the list, and crash in the middle of a change', async () => {
+    const samples = await fc.sample(histories(100), { numRuns: 100, seed: 11 });
     const changes = samples.map(([expected, events]) => {
       const world = new World(expected);
       for (const e of events) world.apply(e);

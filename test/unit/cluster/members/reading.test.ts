@@ -1,5 +1,5 @@
 /** The last good list, and when a member that is missing is gone. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { mergeReading } from '../../../../src/cluster/members/reading.ts';
 import type { Member, MemberList } from '../../../../src/model/membership.ts';
@@ -202,8 +202,8 @@ describe('over random readings', () => {
     { weight: 1, arbitrary: fc.constant([] as number[]) },
   );
 
-  it('no member is gone that was in the newest complete reading, or in one within the settle time', () => {
-    fc.assert(
+  it('no member is gone that was in the newest complete reading, or in one within the settle time', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.tuple(reading, fc.integer({ min: 1, max: 8_000 })), { maxLength: 40 }),
         (steps) => {

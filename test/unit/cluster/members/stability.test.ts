@@ -1,5 +1,5 @@
 /** For how long the list was the same: what counts, what does not. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { digest } from '../../../../src/cluster/members/digest.ts';
 import { newStability, stabilityOf, trackStability } from '../../../../src/cluster/members/stability.ts';
@@ -60,12 +60,12 @@ describe('stability', () => {
     expect(stabilityOf(second).stableForMs).toBe(3_000);
   });
 
-  it('never exceeds the time that readings cover', () => {
+  it('never exceeds the time that readings cover', async () => {
     const look = fc.tuple(
       fc.integer({ min: 0, max: 20_000 }),
       fc.constantFrom<Look[1]>([1, 2], [1, 2, 3], 'fails'),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(look, { maxLength: 30 }), (steps) => {
         let mono = 0;
         const looks = steps.map(([pause, what]): Look => {
@@ -83,8 +83,8 @@ describe('stability', () => {
 });
 
 describe('digest', () => {
-  it('is the same whatever the order of the answer', () => {
-    fc.assert(
+  it('is the same whatever the order of the answer', async () => {
+    await fc.assert(
       fc.property(fc.shuffledSubarray([1, 2, 3, 4, 5], { minLength: 5 }), (order) => {
         expect(digest(list(members(...order)))).toBe(digest(list(members(1, 2, 3, 4, 5))));
       }),

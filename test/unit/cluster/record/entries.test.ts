@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decodeRecord, encode } from '../../../../src/cluster/record/entries.ts';
 import { whyUnreadable } from '../../../../src/cluster/record/unreadable.ts';
@@ -69,14 +69,14 @@ describe('decodeRecord', () => {
     });
   });
 
-  it('is the same whatever the order of the entries', () => {
+  it('is the same whatever the order of the entries', async () => {
     const entries = [1, 2, 3, 4].flatMap((n) => [
       encode.writer(writer(n)),
       encode.opened(opened(n)),
       encode.voters(voters(n)),
     ]);
     const expected = decodeRecord(entries);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.shuffledSubarray(entries, { minLength: entries.length }), (shuffled) => {
         expect(decodeRecord(shuffled)).toEqual(expected);
       }),

@@ -5,7 +5,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decodeRecord, encode } from '../../../../src/cluster/record/entries.ts';
 import { makeEvent, parseEvent } from '../../../../src/failover/hooks/events/event.ts';
@@ -120,10 +120,10 @@ const additions = fc.dictionary(
 );
 
 describe.each(Object.entries(formats))('%s', (_, format) => {
-  it('is read as before when a field is added', () => {
+  it('is read as before when a field is added', async () => {
     const before = format.read(format.text);
     expect(before).toBeDefined();
-    fc.assert(
+    await fc.assert(
       fc.property(additions, (fields) => {
         expect(format.read(changed(format, fields))).toEqual(before);
       }),

@@ -2,7 +2,7 @@
  * Agents one format version apart, in each order of upgrade and in the middle of failovers: whoever meets what it cannot
  * read takes it for unknown, claims nothing and opens nothing, and loses its lease rather than prolong it (the record rule).
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decideRole } from '../../../../src/failover/role/decide.ts';
 import { lookOf } from '../../../support/failover/model/look.ts';
@@ -37,8 +37,8 @@ describe('an upgrade in the middle of failovers', () => {
 
   it(
     'never leaves two servers writable, and loses nothing, whatever the next version changes',
-    () => {
-      fc.assert(
+    async () => {
+      await fc.assert(
         fc.property(upgrades(), (history) => {
           expect(playUpgrades(history).violations).toEqual([]);
         }),
@@ -50,8 +50,8 @@ describe('an upgrade in the middle of failovers', () => {
 
   it(
     'that only adds fields blocks no writes, even if it is never finished',
-    () => {
-      fc.assert(
+    async () => {
+      await fc.assert(
         fc.property(upgrades(fc.constant(addition)), (history) => {
           expect(ends(playUpgrades(history))).toMatch(/one writes|a person is asked/);
         }),
@@ -63,8 +63,8 @@ describe('an upgrade in the middle of failovers', () => {
 
   it(
     'that raises a format ends with one primary once all are upgraded',
-    () => {
-      fc.assert(
+    async () => {
+      await fc.assert(
         fc.property(upgrades(changes), (history) => {
           const world = playUpgrades(history);
           for (const { index } of world.hosts) upgrade(world, index);

@@ -1,5 +1,5 @@
 /** One host of the cluster restarts at a time, whoever coordinates, whatever is heard. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   type Coordination,
@@ -188,8 +188,8 @@ const events = fc.array(fc.record({ leader: chance(2), silent: chance(2) }), { m
 const durations = fc.array(fc.integer({ min: 1, max: 3 }), { minLength: 3, maxLength: 3 });
 
 describe('over any history', () => {
-  it('never two hosts restart at a time', () => {
-    fc.assert(
+  it('never two hosts restart at a time', async () => {
+    await fc.assert(
       fc.property(events, durations, (history, took) => {
         expect(simulate(history, took).worst).toBeLessThanOrEqual(1);
       }),
@@ -199,12 +199,12 @@ describe('over any history', () => {
     );
   });
 
-  it('all get their turn once faults stop', () => {
+  it('all get their turn once faults stop', async () => {
     const still: readonly Event[] = Array.from({ length: 60 }, () => ({
       leader: undefined,
       silent: undefined,
     }));
-    fc.assert(
+    await fc.assert(
       fc.property(events, durations, (history, took) => {
         expect(simulate([...history, ...still], took).left).toEqual([false, false, false]);
       }),

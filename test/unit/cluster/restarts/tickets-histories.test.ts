@@ -1,10 +1,11 @@
 /** Turns by tickets over any history: one at a time, and none lost for ever. The world also notices a broken rule. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decideTicket, type TicketView } from '../../../../src/cluster/restarts/tickets.ts';
 import type { RoleRecord } from '../../../../src/model/roles.ts';
 import { answer, list, members } from '../../../support/membership/build.ts';
 import { type Happening, TicketWorld } from '../../../support/membership/ticket-world.ts';
+import { outcomeOf } from '../../../support/outcome.ts';
 
 const well = { well: true, wants: [] };
 const three = list(members(1, 2, 3));
@@ -36,9 +37,9 @@ const keepsRules = (world: TicketWorld, history: readonly Happening[]): boolean 
 describe('over any history of crashes, outages and old readings', () => {
   const sizes = fc.constantFrom(3, 5, 7);
 
-  it('never two tickets are out, never two hosts down, and no living holder loses its own', () => {
+  it('never two tickets are out, never two hosts down, and no living holder loses its own', async () => {
     let restarts = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(sizes, happenings, (size, history) => {
         const world = new TicketWorld(size);
         expect(keepsRules(world, history)).toBe(true);
@@ -49,8 +50,8 @@ describe('over any history of crashes, outages and old readings', () => {
     expect(restarts).toBeGreaterThan(100);
   });
 
-  it('all that live get their turn once faults stop', () => {
-    fc.assert(
+  it('all that live get their turn once faults stop', async () => {
+    await fc.assert(
       fc.property(happenings, (history) => {
         const world = new TicketWorld(5);
         keepsRules(world, history);
@@ -104,8 +105,8 @@ describe('over any history of crashes, outages and old readings', () => {
         ),
     ],
   ];
-  it.each(broken)('the model would notice if %s', (_what, turn) => {
-    const outcome = fc.check(
+  it.each(broken)('the model would notice if %s', async (_what, turn) => {
+    const outcome = await outcomeOf(
       fc.property(sizes, happenings, (size, history) => keepsRules(new TicketWorld(size, turn), history)),
       { numRuns: 1_000 },
     );

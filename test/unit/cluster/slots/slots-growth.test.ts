@@ -1,5 +1,5 @@
 /** An ensemble grows while hosts read late, crash and restart in any order: two quorums always share a server. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { decodeRecord, encode } from '../../../../src/cluster/record/entries.ts';
 import { holdersOf } from '../../../../src/cluster/slots/claim.ts';
@@ -65,9 +65,9 @@ const event = fc.record({
   age: fc.oneof({ weight: 3, arbitrary: fc.constant(0) }, fc.nat({ max: 2 })),
 });
 
-it('never runs with ensembles that differ by more than one server, and comes to its size', () => {
+it('never runs with ensembles that differ by more than one server, and comes to its size', async () => {
   let grown = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(event, { maxLength: 80, size: 'max' }), (history) => {
       const world = new World();
       for (const { joins, number, age } of history) {

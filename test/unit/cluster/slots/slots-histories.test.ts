@@ -1,5 +1,5 @@
 /** Random histories of claims, crashes, losses and replacements: what must never happen to a slot. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { decodeRecord, encode } from '../../../../src/cluster/record/entries.ts';
 import { holdersOf } from '../../../../src/cluster/slots/claim.ts';
@@ -163,9 +163,9 @@ const holdNow = (world: World): readonly SlotEntry[] =>
     return decision.kind === 'held' ? [decision.entry] : [];
   });
 
-it('a slot never has two holders, a volume never two slots, and lost data never founds anything', () => {
+it('a slot never has two holders, a volume never two slots, and lost data never founds anything', async () => {
   let replaced = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(events, (history) => {
       const world = new World();
       for (const event of history) {
@@ -188,8 +188,8 @@ it('a slot never has two holders, a volume never two slots, and lost data never 
   expect(replaced).toBeGreaterThan(100);
 });
 
-it('a whole ensemble is formed by its first members alone, whatever order they come in', () => {
-  fc.assert(
+it('a whole ensemble is formed by its first members alone, whatever order they come in', async () => {
+  await fc.assert(
     fc.property(fc.shuffledSubarray([0, 1, 2], { minLength: 3 }), (order) => {
       const world = new World();
       for (const i of order) happen(world, { kind: 'pass', host: i, age: 0, serving: false, crash: false });

@@ -1,5 +1,5 @@
 /** When a list of voters counts: a majority of it has acknowledged the epoch under its number. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { quorumOf } from '../../../../src/cluster/members/digest.ts';
 import { pendingVoterList } from '../../../../src/cluster/voters/in-effect.ts';
@@ -35,10 +35,10 @@ describe('a list of voters takes effect', () => {
     expect(missing(second, { 1: [5, 2], 2: [5, 1] })?.for).toEqual(['i-2 (10.0.0.2)']);
   });
 
-  it('is what keeps two lists apart: majorities of neighbours always share a voter', () => {
+  it('is what keeps two lists apart: majorities of neighbours always share a voter', async () => {
     const subset = (size: number) => fc.uniqueArray(fc.nat(size - 1), { minLength: quorumOf(size) });
     const pair = fc.integer({ min: 1, max: 7 }).chain((size) => fc.tuple(subset(size), subset(size + 1)));
-    fc.assert(
+    await fc.assert(
       fc.property(pair, ([before, after]) => {
         expect(after.filter((voter) => before.includes(voter)).length).toBeGreaterThan(0);
       }),

@@ -1,5 +1,5 @@
 /** Notifiers of three hosts, judged by what the receiver gets. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { Notifier } from '../../../../src/daemon/alerts/notifier.ts';
 import { ProviderError } from '../../../../src/model/errors.ts';
@@ -187,7 +187,7 @@ it('after any history, a lasting problem is firing at the receiver, and in the e
   } satisfies Record<string, (world: World, id: string) => unknown>;
   const names = Object.keys(events) as (keyof typeof events)[];
   const event = fc.tuple(fc.constantFrom(...names), fc.constantFrom(...ids), fc.constantFrom(5, 25, 50));
-  const property = fc.asyncProperty(fc.array(event, { maxLength: 20, size: 'max' }), async (history) => {
+  const property = fc.property(fc.array(event, { maxLength: 20, size: 'max' }), async (history) => {
     const world = new World();
     for (const [name, id, seconds] of history) {
       events[name](world, id);

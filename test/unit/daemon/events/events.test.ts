@@ -2,7 +2,7 @@
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it, onTestFinished } from 'vitest';
 import { Events } from '../../../../src/daemon/events/events.ts';
 import { peerRoutes } from '../../../../src/daemon/http/peer-routes.ts';
@@ -212,7 +212,7 @@ it("a full log of the longest texts fits a peer's answer, and no kind displaces 
   expect(await two.listed('alert')).toHaveLength(keptEvents.ofOtherKind);
 });
 
-it('copies merge in any order to the same log', () => {
+it('copies merge in any order to the same log', async () => {
   const event = fc.record({
     id: fc.constantFrom('a', 'b', 'c'),
     at: fc.nat(3),
@@ -222,7 +222,7 @@ it('copies merge in any order to the same log', () => {
     endedAt: fc.option(fc.nat(3)),
   });
   const log = fc.array(fc.oneof(event, fc.jsonValue())).map(decodeEvents);
-  fc.assert(
+  await fc.assert(
     fc.property(log, log, log, (a, b, c) => {
       expect(mergeEvents(mergeEvents(a, b), c)).toEqual(mergeEvents(mergeEvents(c, b), a, b));
     }),

@@ -1,5 +1,5 @@
 /** Whatever graph, failures and crashes: no stage before its prerequisites, nothing done twice, and it ends well. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { DesiredStage } from '../../../../src/model/want.ts';
 import { EngineHost } from '../../../support/engine/host.ts';
@@ -93,7 +93,7 @@ class World {
 describe('any graph with any failures and crashes', () => {
   it('keeps its order, acts at most once, and completes when the failures are over', async () => {
     await fc.assert(
-      fc.asyncProperty(nodes, crashes, async (graph, kills) => {
+      fc.property(nodes, crashes, async (graph, kills) => {
         const world = new World(graph);
         for (const at of kills) {
           await passOrDie(world.host, world.desired(), at === undefined ? undefined : { at });

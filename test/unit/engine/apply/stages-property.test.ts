@@ -2,7 +2,7 @@
  * Random graphs with random failures, through the real plan and apply, killed once at each boundary of each run and resumed.
  * HOSTKEEL_GRAPHS=N plays more graphs, and prints the rates that docs/internals/hosts.md gives.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Boundary } from '../../../../src/engine/apply/stage.ts';
 import { decodeState } from '../../../../src/host/state/decode.ts';
@@ -182,7 +182,7 @@ it('completes each stage once, in order and within the limit, wherever the agent
     return world;
   };
   await fc.assert(
-    fc.asyncProperty(graphs, async (graph) => {
+    fc.property(graphs, async (graph) => {
       const { boundaries, mostAtOnce } = await played(graph);
       if (graph.limit > 1 && mostAtOnce === graph.limit) counts.atTheLimit += 1;
       for (let killAt = 0; killAt < boundaries; killAt += 1) await played(graph, killAt);

@@ -1,5 +1,5 @@
 /** Whatever happened before: a host comes to rest, its services have loaded what is wanted, and the plan is empty. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isEmpty } from '../../../../src/model/plan.ts';
 import { EngineHost } from '../../../support/engine/host.ts';
@@ -92,7 +92,7 @@ class World {
 describe('after any history', () => {
   it('the host converges, and what runs has loaded what is wanted', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(events, { maxLength: 14 }), async (history) => {
+      fc.property(fc.array(events, { maxLength: 14 }), async (history) => {
         const world = new World();
         for (const event of history) await world.happen(event);
         world.host.clock.advance(60_000);

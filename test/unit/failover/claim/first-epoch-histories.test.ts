@@ -1,5 +1,5 @@
 /** The first epoch over random histories: whatever is lost, late or unseen, nobody opens beside another. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { clear, type View, World } from '../../../support/failover/world.ts';
 
@@ -60,8 +60,8 @@ const until = (world: World, key: string): void => {
 const size = fc.constantFrom(...sizes);
 
 describe('the first epoch', () => {
-  it('is activated by one server only, however often and whatever agents see late or not at all', () => {
-    fc.assert(
+  it('is activated by one server only, however often and whatever agents see late or not at all', async () => {
+    await fc.assert(
       fc.property(size, fc.array(events(true), { maxLength: 120 }), (count, history) => {
         const world = new World(named(count));
         play(world, history, () => expect(world.openNow.length).toBeLessThanOrEqual(1));
@@ -73,8 +73,8 @@ describe('the first epoch', () => {
     );
   });
 
-  it('ends with one primary and all others as its replicas, once faults stop and no host was lost', () => {
-    fc.assert(
+  it('ends with one primary and all others as its replicas, once faults stop and no host was lost', async () => {
+    await fc.assert(
       fc.property(size, fc.array(events(false), { maxLength: 60 }), (count, history) => {
         const world = new World(named(count));
         play(world, history, () => undefined);

@@ -1,5 +1,5 @@
 /** What an agent remembers of the leases that it helped to prolong: the bound may be late, never early. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { epochAsked, RenewalsGranted } from '../../../../src/failover/lease/renewals-granted.ts';
 
@@ -16,9 +16,9 @@ describe('the last renewal for an older epoch', () => {
     expect([proofs.lastBelow(4), proofs.lastBelow(5)]).toEqual([2_000, 9_000]);
   });
 
-  it('is never earlier than an answer that was given, in whatever order epochs are asked for', () => {
+  it('is never earlier than an answer that was given, in whatever order epochs are asked for', async () => {
     const asked = fc.array(fc.integer({ min: 1, max: 5 }), { maxLength: 12 });
-    fc.assert(
+    await fc.assert(
       fc.property(asked, fc.integer({ min: 1, max: 6 }), (epochs, below) => {
         const proofs = new RenewalsGranted(0);
         for (const [i, epoch] of epochs.entries()) proofs.gave(epoch, i + 1);

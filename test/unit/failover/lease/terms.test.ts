@@ -1,5 +1,5 @@
 /** The arithmetic of the lease rule over clocks, drifts, pauses and delays: an old writer is silent before the new one opens. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   fenceEnd,
@@ -51,8 +51,8 @@ const local = ({ offset, rate }: Clock, trueMs: number): number => offset + true
 const trueOf = ({ offset, rate }: Clock, localMs: number): number => (localMs - offset) / rate;
 
 describe('the fence wait', () => {
-  it('ends after the last acknowledgement of every older primary', () => {
-    fc.assert(
+  it('ends after the last acknowledgement of every older primary', async () => {
+    await fc.assert(
       fc.property(histories, (h) => {
         const apart = (h.skew * h.terms.drift) / 2;
         const old: Clock = { offset: h.offsets[0], rate: 1 + apart };
@@ -84,8 +84,8 @@ describe('the lease', () => {
     renewing: h.terms.deadlineMs * h.second + h.terms.pauseMs * h.pause,
   });
 
-  it('outlives answers at their deadline and a pause, where each renewal waits for the previous one', () => {
-    fc.assert(
+  it('outlives answers at their deadline and a pause, where each renewal waits for the previous one', async () => {
+    await fc.assert(
       fc.property(shares, (h) => {
         const { answered, renewing } = spent(h);
         expect(answered + h.terms.pollMs + renewing).toBeLessThanOrEqual(leaseEnd(0, h.terms));
@@ -93,8 +93,8 @@ describe('the lease', () => {
     );
   });
 
-  it('outlives one lost renewal and a pause, where a renewal is asked for at each poll', () => {
-    fc.assert(
+  it('outlives one lost renewal and a pause, where a renewal is asked for at each poll', async () => {
+    await fc.assert(
       fc.property(shares, (h) => {
         const { pollMs, deadlineMs } = h.terms;
         const asked = Math.max(2 * pollMs, pollMs + deadlineMs);

@@ -1,5 +1,5 @@
 /** Agents that do not wait for Orchestrator race with its recoveries, over random histories. A failing run prints its history. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { CommitHistory } from '../../../support/failover/model/commits/events.ts';
 import {
@@ -21,22 +21,22 @@ describe('the model, where the agents go first,', { timeout: 120_000 * times }, 
     ['seven hosts', troubles({ count: 7, goingFirst: 7 }), 3],
     ['three hosts, of which one waits for Orchestrator', troubles({ count: 3, goingFirst: 2 }), 15],
     ['three hosts and a failing Orchestrator', withFailingArbiter(troubles({ count: 3, goingFirst: 3 })), 15],
-  ])('loses no commit and has one primary, with %s', (_, all, runs) => {
-    inEach(all, runs, (history) => {
+  ])('loses no commit and has one primary, with %s', async (_, all, runs) => {
+    await inEach(all, runs, (history) => {
       const { world, commitMs, asksPerson } = recovered(history, true);
       expect(world.violations).toEqual([]);
       expect(commitMs !== undefined || asksPerson).toBe(true);
     });
   });
 
-  it('never has two servers writable', () => {
-    inEach(histories(3), 40, (history) =>
+  it('never has two servers writable', async () => {
+    await inEach(histories(3), 40, (history) =>
       expect(play(history, { ...houseRules, goesFirst: () => true }).violations).toEqual([]),
     );
   });
 
-  it('has both replicas back within the bound after the loss of any host', () => {
-    inEach(singleLosses({ count: 3, goingFirst: 3 }), 20, (history) => {
+  it('has both replicas back within the bound after the loss of any host', async () => {
+    await inEach(singleLosses({ count: 3, goingFirst: 3 }), 20, (history) => {
       const { world, commitMs, followMs } = recovered(history, false);
       expect({ violations: world.violations, lost: world.books.lost }).toEqual({ violations: [], lost: [] });
       expect(commitMs).toBeLessThanOrEqual(20_000);
@@ -49,10 +49,10 @@ describe('the model, where the agents go first,', { timeout: 120_000 * times }, 
     ['later if one does not', 1, false],
   ])(
     'commits again after the loss of the primary %s, while Orchestrator does nothing',
-    (_, goingFirst, isSooner) => {
+    async (_, goingFirst, isSooner) => {
       const now = fc.constant(0);
       const events = [one(['Orchestrator does nothing'], now, now), one(['host loses power'], primary, now)];
-      inEach(historiesOf({ goingFirst, roleStore: 'ssm' }, ...events), 5, (history) =>
+      await inEach(historiesOf({ goingFirst, roleStore: 'ssm' }, ...events), 5, (history) =>
         expect((recovered(history, false).commitMs ?? Number.NaN) < 11_000).toBe(isSooner),
       );
     },

@@ -1,5 +1,5 @@
 /** The successor has every commit that was acknowledged, over random histories. A failing run prints its history. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { broken, withoutTheHook, withoutTheRule } from '../../../support/failover/model/commits/broken.ts';
 import {
@@ -42,14 +42,14 @@ const survives = (history: CommitHistory): void => {
 };
 
 /** The first history that goes wrong under these rules. */
-const found = (
+const found = async (
   histories: Histories,
   rules: CommitRules | undefined,
   isWrong: (world: ReturnType<typeof played>) => boolean,
 ) => {
-  const history = fc
-    .sample(histories, { numRuns: 300, seed: fixedSeed })
-    .find((one) => isWrong(played(one, rules)));
+  const history = (await fc.sample(histories, { numRuns: 300, seed: fixedSeed })).find((one) =>
+    isWrong(played(one, rules)),
+  );
   if (history === undefined) throw new Error(`nothing went wrong in 300 histories of seed ${fixedSeed}`);
   return history;
 };
@@ -61,21 +61,21 @@ describe('a lossless cluster of the model', { timeout: timeout * times }, () => 
     [7, 12],
   ] as const)(
     'of %i hosts loses any one of them, and commits again with nothing lost and no operator',
-    (count, runs) => {
-      inEach(singleLosses({ count }), runs, survives);
+    async (count, runs) => {
+      await inEach(singleLosses({ count }), runs, survives);
     },
   );
 
-  it("does so too when raft's leader changes while the hook holds", () => {
-    inEach(lostLeaders(), 8, survives);
+  it("does so too when raft's leader changes while the hook holds", async () => {
+    await inEach(lostLeaders(), 8, survives);
   });
 
-  it('loses nothing when the old primary restarts and becomes writable again during a takeover', () => {
-    inEach(restartsInTakeovers(), 20, (history) => expect(played(history).violations).toEqual([]));
+  it('loses nothing when the old primary restarts and becomes writable again during a takeover', async () => {
+    await inEach(restartsInTakeovers(), 20, (history) => expect(played(history).violations).toEqual([]));
   });
 
-  it('refuses when the only copy of a commit is lost after the drain, and goes on once an operator gives it up', () => {
-    const world = played(found(lostAfterDraining(), undefined, ({ commits }) => !commits));
+  it('refuses when the only copy of a commit is lost after the drain, and goes on once an operator gives it up', async () => {
+    const world = played(await found(lostAfterDraining(), undefined, ({ commits }) => !commits));
     expect(new Set(refusals(world).map((text) => text.includes('lost its relay log')))).toEqual(
       new Set([true]),
     );
@@ -93,10 +93,10 @@ describe('a lossless cluster of the model', { timeout: timeout * times }, () => 
     ['3 voters that are replaced', replacements({ count: 3 }), 20],
   ])(
     'of %s loses nothing whatever befalls it; then it commits again, or an operator is asked',
-    (_, histories, runs) => {
+    async (_, histories, runs) => {
       let all = 0;
       let alone = 0;
-      inEach(histories, runs, (history) => {
+      await inEach(histories, runs, (history) => {
         const world = play(history);
         world.run(15_000);
         heal(world);
@@ -112,8 +112,8 @@ describe('a lossless cluster of the model', { timeout: timeout * times }, () => 
 });
 
 describe('the model of commits', { timeout }, () => {
-  it('finds that async loses what a lost primary acknowledged', () => {
-    const history = found(
+  it('finds that async loses what a lost primary acknowledged', async () => {
+    const history = await found(
       singleLosses({ count: 3, durability: 'async' }),
       withoutTheRule,
       ({ books }) => books.lost.length > 0,
@@ -123,27 +123,27 @@ describe('the model of commits', { timeout }, () => {
 
   it.each(['mariadb', 'mysql'] as const)(
     'finds that semi-sync on %s loses a relay log unless the replicas drain',
-    (dialect) => {
+    async (dialect) => {
       const histories = unapplied({ durability: 'semi-sync', dialect, picks: 'executed' });
       survives(
-        found(histories, withoutTheRule, ({ books }) =>
+        await found(histories, withoutTheRule, ({ books }) =>
           books.lost.some(({ assurance }) => assurance === 'replicated'),
         ),
       );
     },
   );
 
-  it('finds that without the hook Orchestrator drops the only copy, and nobody can be promoted', () => {
-    survives(found(unapplied(), withoutTheHook, ({ commits }) => !commits));
+  it('finds that without the hook Orchestrator drops the only copy, and nobody can be promoted', async () => {
+    survives(await found(unapplied(), withoutTheHook, ({ commits }) => !commits));
   });
 
-  it('finds what is not covered: a detached host whose agent cannot act goes on acknowledging without a vote', () => {
-    const history = found(unawareVoters(), undefined, ({ violations }) => violations.length > 0);
+  it('finds what is not covered: a detached host whose agent cannot act goes on acknowledging without a vote', async () => {
+    const history = await found(unawareVoters(), undefined, ({ violations }) => violations.length > 0);
     expect(played(history).violations).toEqual([expect.stringContaining('is called complete, and lacks')]);
   });
 
-  it.each(Object.entries(broken))('finds a loss if %s', (_, [rules, histories]) => {
-    const history = found(histories, rules, ({ violations }) =>
+  it.each(Object.entries(broken))('finds a loss if %s', async (_, [rules, histories]) => {
+    const history = await found(histories, rules, ({ violations }) =>
       violations.some((text) => text.includes('lacks the acknowledged')),
     );
     expect(played(history).violations, 'the same history by the rules').toEqual([]);

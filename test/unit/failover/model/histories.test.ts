@@ -3,13 +3,14 @@
  * late and false deaths, takeovers, leaders that die in the middle, drifting clocks and slow passes. A failing run prints
  * its seed and its history.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decideRole } from '../../../../src/failover/role/decide.ts';
 import { broken, forgetfulVoters } from '../../../support/failover/model/broken.ts';
 import { type History, histories, play } from '../../../support/failover/model/events.ts';
 import { lookOf } from '../../../support/failover/model/look.ts';
 import { houseRules, type World } from '../../../support/failover/model/world.ts';
+import { outcomeOf } from '../../../support/outcome.ts';
 
 const runs = 200;
 /** Long for a machine that does something else, too. */
@@ -30,8 +31,8 @@ const outcome = (world: World): string => {
 describe('the model', () => {
   it.each([3, 5] as const)(
     'of %i hosts never has two servers writable, and loses nothing',
-    (count) => {
-      fc.assert(
+    async (count) => {
+      await fc.assert(
         fc.property(histories(count), (history) => {
           expect(play(history).violations).toEqual([]);
         }),
@@ -43,9 +44,9 @@ describe('the model', () => {
 
   it(
     'waits less where the store is read consistently, and has one server writable all the same',
-    () => {
+    async () => {
       const rules = { ...houseRules, roleStore: 'dynamodb' } as const;
-      fc.assert(
+      await fc.assert(
         fc.property(histories(3), (history) => {
           expect(play(history, rules).violations).toEqual([]);
         }),
@@ -57,9 +58,9 @@ describe('the model', () => {
 
   it(
     'settles once faults stop: the recorded primary is writable, or an operator is asked',
-    () => {
+    async () => {
       const outcomes: string[] = [];
-      fc.assert(
+      await fc.assert(
         fc.property(histories(3), (history) => {
           const world = play(history);
           world.heal();
@@ -89,9 +90,13 @@ describe('the model', () => {
     ['lease rule: a voter forgets that it proved a lease', forgetfulVoters] as const,
   ])(
     'catches it when broken: %s',
-    (_, rules) => {
+    async (_, rules) => {
       const isHeld = (history: History): boolean => play(history, rules).violations.length === 0;
-      const found = fc.check(fc.property(histories(3), isHeld), { numRuns: runs, seed, endOnFailure: true });
+      const found = await outcomeOf(fc.property(histories(3), isHeld), {
+        numRuns: runs,
+        seed,
+        endOnFailure: true,
+      });
       expect(found.failed, `no violation in ${runs} histories of seed ${seed}`).toBe(true);
       const [history] = found.counterexample ?? [];
       expect(history && play(history).violations, 'the same history by the rules').toEqual([]);

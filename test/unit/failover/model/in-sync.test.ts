@@ -1,5 +1,5 @@
 /** The in-sync set over random histories, with each database. A failing run prints its history. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decideInSync } from '../../../../src/failover/in-sync/decide.ts';
 import { type CommitHistory, commitsAgain, play } from '../../../support/failover/model/commits/events.ts';
@@ -44,8 +44,8 @@ describe('a cluster with the in-sync set', { timeout: 120_000 * times }, () => {
     ['the same with Orchestrator', twoLosses({}, fc.integer({ min: 13_000, max: 25_000 }), fc.constant(0))],
     ['two of five MySQL hosts at once', twoLosses({ dialect: 'mysql', elects: 'first' }, fc.nat(1_000))],
     ['two of five PostgreSQL hosts at once', twoLosses(postgresql, fc.nat(1_000))],
-  ])('loses %s, and commits again with nothing lost and no operator', (_, histories) => {
-    inEach(histories, 8, (history) => {
+  ])('loses %s, and commits again with nothing lost and no operator', async (_, histories) => {
+    await inEach(histories, 8, (history) => {
       const { world, commitMs } = recovered(history, false, calm);
       expect([world.violations, world.books.lost]).toEqual([[], []]);
       expect(commitMs).toBeLessThanOrEqual(25_000);
@@ -69,8 +69,8 @@ describe('a cluster with the in-sync set', { timeout: 120_000 * times }, () => {
     ['5 PostgreSQL hosts', comingsAndGoings({ count: 5, ...postgresql }), 8],
   ])(
     'of %s loses nothing as replicas come and go, and needs no operator once all are back',
-    (_, histories, runs) => {
-      inEach(histories, runs, (history) => {
+    async (_, histories, runs) => {
+      await inEach(histories, runs, (history) => {
         const { world, commitMs } = recovered(history, true, undefined, 30_000);
         expect([world.violations, world.books.lost]).toEqual([[], []]);
         expect(commitMs).toBeDefined();

@@ -2,7 +2,7 @@
  * While a majority lives there is a primary within seconds, over random histories, with any behaviour of Orchestrator and without
  * it. A failing run prints its history.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { preparingMs } from '../../../../src/failover/lossless/announcement.ts';
 import type { CommitHistory } from '../../../support/failover/model/commits/events.ts';
@@ -29,8 +29,8 @@ describe('the model', { timeout: 120_000 * times }, () => {
     ['without Orchestrator', singleLosses({ count: 3, elects: 'first' })],
     ['of five hosts without Orchestrator', singleLosses({ count: 5, elects: 'first' })],
     ['whose Orchestrator fails', withFailingArbiter(singleLosses({ count: 3 }))],
-  ])('%s loses one host for good, and commits again within the bound', (_, all) => {
-    inEach(all, 30, (history) => {
+  ])('%s loses one host for good, and commits again within the bound', async (_, all) => {
+    await inEach(all, 30, (history) => {
       const { world, commitMs, followMs } = recovered(history, false);
       expect({ violations: world.violations, lost: world.books.lost }).toEqual({ violations: [], lost: [] });
       expect(commitMs).toBeLessThanOrEqual(bound.commitMs + (history.count > 3 ? preparingMs : 0));
@@ -44,10 +44,10 @@ describe('the model', { timeout: 120_000 * times }, () => {
     ['whose Orchestrator fails', withFailingArbiter(withoutTakeovers(troubles({ count: 3 })))],
   ])(
     '%s commits again within the bound once any faults stop, or says why an operator is needed',
-    (_, all) => {
+    async (_, all) => {
       let count = 0;
       let inTime = 0;
-      inEach(all, 60, (history) => {
+      await inEach(all, 60, (history) => {
         const { world, commitMs, followMs, longWaitMs, asksPerson } = recovered(history, true);
         expect(world.violations).toEqual([]);
         count += 1;
@@ -60,8 +60,8 @@ describe('the model', { timeout: 120_000 * times }, () => {
     },
   );
 
-  it('loses nothing in takeovers either, however Orchestrator fails', () => {
-    inEach(withFailingArbiter(troubles({ count: 3 })), 40, (history) =>
+  it('loses nothing in takeovers either, however Orchestrator fails', async () => {
+    await inEach(withFailingArbiter(troubles({ count: 3 })), 40, (history) =>
       expect(recovered(history, true).world.violations).toEqual([]),
     );
   });
@@ -69,20 +69,20 @@ describe('the model', { timeout: 120_000 * times }, () => {
   it.each<[string, Histories]>([
     ['works', troubles({ count: 3 })],
     ['fails', withFailingArbiter(troubles({ count: 3 }))],
-  ])('loses nothing in switchovers by the agents while Orchestrator %s', (_, all) => {
-    inEach(amidSwitchovers(all), 30, (history) =>
+  ])('loses nothing in switchovers by the agents while Orchestrator %s', async (_, all) => {
+    await inEach(amidSwitchovers(all), 30, (history) =>
       expect(recovered(history, true).world.violations).toEqual([]),
     );
   });
 
-  it('never has two servers writable without Orchestrator', () => {
-    inEach(histories(3), 80, (history) =>
+  it('never has two servers writable without Orchestrator', async () => {
+    await inEach(histories(3), 80, (history) =>
       expect(play(history, { ...houseRules, elects: 'first' }).violations).toEqual([]),
     );
   });
 
-  it('finds that a cluster stays without a primary if only a failing Orchestrator may replace it', () => {
-    const all = fc.sample(withFailingArbiter(singleLosses({ count: 3, elects: 'never' })), {
+  it('finds that a cluster stays without a primary if only a failing Orchestrator may replace it', async () => {
+    const all = await fc.sample(withFailingArbiter(singleLosses({ count: 3, elects: 'never' })), {
       numRuns: 30,
       seed: fixedSeed,
     });

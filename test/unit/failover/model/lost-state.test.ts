@@ -1,5 +1,5 @@
 /** Root volumes are replaced, with a saved state and without one. No commit is lost, and it takes each part of the lost-state rule. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Member } from '../../../support/failover/model/commits/database.ts';
 import {
@@ -55,8 +55,8 @@ describe('a cluster whose root volumes are replaced', { timeout: 120_000 * times
     ],
     ['the same with 5 hosts', comingsAndGoings({ count: 5, elects: 'first' }, ['root is lost']), 8],
     ['the same with PostgreSQL', comingsAndGoings({ count: 3, ...postgresql }, ['root is lost']), 12],
-  ])('loses nothing with %s, and needs no operator once all are back', (_, histories, runs) => {
-    inEach(histories, runs, (history) => {
+  ])('loses nothing with %s, and needs no operator once all are back', async (_, histories, runs) => {
+    await inEach(histories, runs, (history) => {
       const { world, commitMs } = recovered(history, true, undefined, 30_000);
       expect([world.violations, world.books.lost]).toEqual([[], []]);
       expect(commitMs).toBeDefined();

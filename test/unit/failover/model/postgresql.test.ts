@@ -1,5 +1,5 @@
 /** The model of commits and of liveness, with PostgreSQL's driver. A failing run prints its history. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type CommitHistory, commitsAgain, play } from '../../../support/failover/model/commits/events.ts';
 import {
@@ -41,8 +41,8 @@ describe('a PostgreSQL cluster of the model', { timeout: 120_000 * times }, () =
     ['its primary on a timeline that no replica has', deadEnds(), 20],
     ['its successor before the old primary is rewound', returns(), 15],
     ['one primary after the other', successions({ count: 3 }), 30],
-  ])('loses %s, and commits again in time with nothing lost and no operator', (_, histories, runs) => {
-    inEach(histories, runs, (history) => {
+  ])('loses %s, and commits again in time with nothing lost and no operator', async (_, histories, runs) => {
+    await inEach(histories, runs, (history) => {
       const result = played(history, false);
       expect([result.world.violations, result.world.books.lost]).toEqual([[], []]);
       expectInTime(result);
@@ -52,8 +52,8 @@ describe('a PostgreSQL cluster of the model', { timeout: 120_000 * times }, () =
   it.each([
     ['an old primary would claim before its rewind', 152],
     ['a replica still fetches from the old primary as the successor is promoted', 100],
-  ])('becomes whole again where %s', (_, at) => {
-    const history = fc.sample(returns(), { numRuns: at + 1, seed: 1 })[at] as CommitHistory;
+  ])('becomes whole again where %s', async (_, at) => {
+    const history = (await fc.sample(returns(), { numRuns: at + 1, seed: 1 }))[at] as CommitHistory;
     expectInTime(played(history, false));
   });
 
@@ -63,9 +63,9 @@ describe('a PostgreSQL cluster of the model', { timeout: 120_000 * times }, () =
     ['3 hosts that began async', troubles({ count: 3, durability: 'async' }), 15],
   ])(
     'of %s keeps its promise whatever befalls it; then it commits in time, or asks an operator',
-    (_, histories, runs) => {
+    async (_, histories, runs) => {
       let asked = 0;
-      inEach(histories, runs, (history) => {
+      await inEach(histories, runs, (history) => {
         const result = played(history, true);
         expect(result.world.violations).toEqual([]);
         if (result.asksPerson) asked += 1;
@@ -75,17 +75,17 @@ describe('a PostgreSQL cluster of the model', { timeout: 120_000 * times }, () =
     },
   );
 
-  it('keeps its promise amid switchovers, whose successors rely on the control file', () => {
-    inEach(amidSwitchovers(troubles({ count: 3 })), 30, (history) =>
+  it('keeps its promise amid switchovers, whose successors rely on the control file', async () => {
+    await inEach(amidSwitchovers(troubles({ count: 3 })), 30, (history) =>
       expect(played(history, true).world.violations).toEqual([]),
     );
   });
 
-  it('is caught if a standby keeps the history file of a timeline that was given up', () => {
+  it('is caught if a standby keeps the history file of a timeline that was given up', async () => {
     const flaw: Flaw = { server: (state) => ({ ...state, later: [] }) };
-    const history = fc
-      .sample(deadEnds(), { numRuns: 100, seed: fixedSeed })
-      .find((one) => played(one, false, flaw).followMs === undefined);
+    const history = (await fc.sample(deadEnds(), { numRuns: 100, seed: fixedSeed })).find(
+      (one) => played(one, false, flaw).followMs === undefined,
+    );
     expect(history && played(history, false).followMs).toBeDefined();
   });
 
@@ -121,7 +121,7 @@ describe('a PostgreSQL cluster of the model', { timeout: 120_000 * times }, () =
       { start: ({ pg, server }) => Object.assign(server, { open: !pg.isUnpromoted }) },
       'are open',
     ],
-  ])('is caught if %s', (_, histories, flaw, violation) => {
+  ])('is caught if %s', async (_, histories, flaw, violation) => {
     const violations = (history: CommitHistory, flaw: Flaw): string => {
       const world = play({ ...history, dialect: 'postgresql' }, undefined, (one) =>
         Object.assign(one, { flaw }),
@@ -129,9 +129,9 @@ describe('a PostgreSQL cluster of the model', { timeout: 120_000 * times }, () =
       commitsAgain(world, 60_000);
       return world.violations.join();
     };
-    const history = fc
-      .sample(histories, { numRuns: 200, seed: fixedSeed })
-      .find((one) => violations(one, flaw).includes(violation));
+    const history = (await fc.sample(histories, { numRuns: 200, seed: fixedSeed })).find((one) =>
+      violations(one, flaw).includes(violation),
+    );
     expect(history && violations(history, {}), 'the same history by the rules').toBe('');
   });
 });

@@ -1,11 +1,12 @@
 /** Persons promote hosts, rightly and wrongly, in random histories: never are two servers open, and epochs only rise. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { known } from '../../../../src/model/reading.ts';
 import { broken } from '../../../support/failover/model/broken.ts';
 import { play } from '../../../support/failover/model/events.ts';
 import { promotions, restarts } from '../../../support/failover/model/promotions.ts';
 import { houseRules, type Rules } from '../../../support/failover/model/world.ts';
+import { outcomeOf } from '../../../support/outcome.ts';
 
 const timeout = 60_000;
 const seed = 3;
@@ -13,9 +14,9 @@ const seed = 3;
 describe('promotions in the model', () => {
   it(
     'never leave two servers writable, and lose nothing that an epoch began with',
-    () => {
+    async () => {
       let opened = 0;
-      fc.assert(
+      await fc.assert(
         fc.property(promotions(), (history) => {
           const world = play(history);
           expect(world.violations).toEqual([]);
@@ -45,8 +46,8 @@ describe('promotions in the model', () => {
     ['EC2’s word that a machine is stopped counts from before the claim', anyAge, restarts()],
   ])(
     'are caught when %s',
-    (_, rules, histories) => {
-      const found = fc.check(
+    async (_, rules, histories) => {
+      const found = await outcomeOf(
         fc.property(histories, (history) => play(history, rules).violations.length === 0),
         { numRuns: 1_000, seed, endOnFailure: true },
       );

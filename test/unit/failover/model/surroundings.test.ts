@@ -1,9 +1,10 @@
 /** What surrounds the writer changes before hosts are lost: one server writes all the same, and it takes a rule for each. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type History, play } from '../../../support/failover/model/events.ts';
 import { type Held, type SurroundingKind, surrounded } from '../../../support/failover/model/surroundings.ts';
 import { houseRules } from '../../../support/failover/model/world.ts';
+import { outcomeOf } from '../../../support/outcome.ts';
 
 const timeout = 60_000;
 const seed = 3;
@@ -16,8 +17,8 @@ describe.each<[SurroundingKind, keyof Held]>([
 ])('a primary: %s', (kind, rule) => {
   it(
     'never has another writable server beside it',
-    () => {
-      fc.assert(
+    async () => {
+      await fc.assert(
         fc.property(surrounded(kind), (history) => {
           expect(play(history).violations).toEqual([]);
         }),
@@ -29,11 +30,11 @@ describe.each<[SurroundingKind, keyof Held]>([
 
   it(
     `has one without the rule "${rule}"`,
-    () => {
+    async () => {
       const rules = { ...houseRules, held: { ...houseRules.held, [rule]: false } };
       const isHeld = (history: History): boolean =>
         !play(history, rules).violations.some((text) => text.endsWith('are open'));
-      const found = fc.check(fc.property(surrounded(kind), isHeld), {
+      const found = await outcomeOf(fc.property(surrounded(kind), isHeld), {
         numRuns: 200,
         seed,
         endOnFailure: true,

@@ -1,5 +1,5 @@
 /** Voters change while writers die, hosts are cut off and stores are behind: who may write stays decided once. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { quorumOf } from '../../../../src/cluster/members/digest.ts';
 import { decideMembers } from '../../../../src/failover/members/decide.ts';
@@ -7,6 +7,7 @@ import { type History, play } from '../../../support/failover/model/events.ts';
 import type { Host } from '../../../support/failover/model/host.ts';
 import { leftBehind, replacements, type VotersRules } from '../../../support/failover/model/voters.ts';
 import { houseRules, type Rules } from '../../../support/failover/model/world.ts';
+import { outcomeOf } from '../../../support/outcome.ts';
 
 const timeout = 60_000;
 const seed = 3;
@@ -48,10 +49,10 @@ const judgedAtOnce = broken({ decide: nobodyAsked.voters.decide });
 describe('voters that change', () => {
   it(
     'never leave two servers writable, and each list waits until the previous one is in effect',
-    () => {
+    async () => {
       const lists: number[] = [];
       const successors: string[] = [];
-      fc.assert(
+      await fc.assert(
         fc.property(replacements(), (history) => {
           const world = play(history);
           expect(world.violations).toEqual([]);
@@ -68,9 +69,9 @@ describe('voters that change', () => {
 
   it(
     'all live once faults stop, and are as many as can be, unless a majority was lost at once',
-    () => {
+    async () => {
       let full = 0;
-      fc.assert(
+      await fc.assert(
         fc.property(replacements(), (history) => {
           const world = play(history);
           world.heal();
@@ -114,10 +115,14 @@ describe('voters that change', () => {
     ],
   ])(
     'are caught when %s',
-    (_, rules, histories, violation) => {
+    async (_, rules, histories, violation) => {
       const isHeld = (history: History): boolean =>
         !play(history, rules).violations.some((text) => violation.test(text));
-      const found = fc.check(fc.property(histories, isHeld), { numRuns: 1_000, seed, endOnFailure: true });
+      const found = await outcomeOf(fc.property(histories, isHeld), {
+        numRuns: 1_000,
+        seed,
+        endOnFailure: true,
+      });
       expect(found.failed, `no violation in 1000 histories of seed ${seed}`).toBe(true);
       const [history] = found.counterexample ?? [];
       expect(history && play(history).violations, 'the same history by the rules').toEqual([]);

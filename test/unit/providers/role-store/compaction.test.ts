@@ -1,5 +1,5 @@
 /** What compaction removes and keeps: case by case, and in random histories. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decidePause } from '../../../../src/cluster/pause.ts';
 import { decodeRecord, encode } from '../../../../src/cluster/record/entries.ts';
@@ -82,7 +82,7 @@ it('takes from a record in use only what changes no decision, however old its re
   const spare = ['doctor/1', 'pause-lifted/1', 'pause-lifted/2', 'pause-lifted/3'];
   expect((await planOf(all, inUse)).remove).toEqual(spare);
   await fc.assert(
-    fc.asyncProperty(fc.subarray(all), async (reading) => {
+    fc.property(fc.subarray(all), async (reading) => {
       const { remove } = await planOf(reading, inUse);
       expect(spare).toEqual(expect.arrayContaining([...remove]));
       expect(seenIn(all.filter(({ key }) => !remove.includes(key)))).toEqual(seenIn(all));
@@ -90,8 +90,8 @@ it('takes from a record in use only what changes no decision, however old its re
   );
 });
 
-describe('random histories with old readings, late creates and killed compactors', () => {
-  const seeds = fc.sample(fc.noBias(fc.nat()), 150);
+describe('random histories with old readings, late creates and killed compactors', async () => {
+  const seeds = await fc.sample(fc.noBias(fc.nat()), { numRuns: 150 });
   const play = async (seed: number, flaw?: Flaw): Promise<CompactionModel> => {
     const model = new CompactionModel(seed, flaw);
     for (let step = 0; step < 400; step += 1) await model.step();

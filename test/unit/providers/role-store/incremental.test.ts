@@ -3,7 +3,7 @@
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { ProviderError, type ProviderFault } from '../../../../src/model/errors.ts';
 import { type RecordCopy, recordCopy } from '../../../../src/providers/role-store/copy.ts';
@@ -128,7 +128,7 @@ it('has each entry of any history at the next reading, and one that comes out of
   const ends = { writer: 'opened', ticket: 'ticket-done', pause: 'pause-lifted' } as const;
   const event = fc.tuple(fc.constantFrom('writer', 'ticket', 'pause', 'voters', 'server-id'), fc.nat(6));
   await fc.assert(
-    fc.asyncProperty(fc.array(event, { maxLength: 25 }), async (events) => {
+    fc.property(fc.array(event, { maxLength: 25 }), async (events) => {
       const keys = epochs(10);
       const top: Record<string, number> = { writer: 10 };
       const { list } = storeOf(keys);
@@ -167,7 +167,7 @@ describe('the record of a Pulsar cluster', () => {
       fc.constantFrom('once/bookkeeper', 'ticket'),
     );
     await fc.assert(
-      fc.asyncProperty(fc.array(fc.array(series, { maxLength: 4 }), { maxLength: 12 }), async (passes) => {
+      fc.property(fc.array(fc.array(series, { maxLength: 4 }), { maxLength: 12 }), async (passes) => {
         const keys = pulsar(10);
         const count = (kind: string) => keys.filter((key) => key.startsWith(`${kind}/`)).length;
         const { list } = storeOf(keys);

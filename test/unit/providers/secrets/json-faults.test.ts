@@ -1,5 +1,5 @@
 /** A secret as people save it: the place and the cause are named, and never a byte of it. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { reveal } from '../../../../src/host/reveal.ts';
 import { jsonFaults } from '../../../../src/providers/secrets/json-faults.ts';
@@ -36,7 +36,7 @@ describe('a secret that is not JSON', () => {
     expect(() => parse(text)).not.toThrow(/Q|Z/);
   });
 
-  it('is what JSON.parse refuses, and nothing else', () => {
+  it('is what JSON.parse refuses, and nothing else', async () => {
     const isJson = (text: string): boolean => {
       try {
         JSON.parse(text);
@@ -46,7 +46,7 @@ describe('a secret that is not JSON', () => {
       }
     };
     const piece = fc.constantFrom(...'{}[],:"\\ \n\t0-.eu\u00a0\u007fQ', '', 'null');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.json({ maxDepth: 3 }), fc.nat(), fc.nat(2), piece, (json, where, cut, put) => {
         const at = where % (json.length + 1);
         const text = `${json.slice(0, at)}${put}${json.slice(at + cut)}`;

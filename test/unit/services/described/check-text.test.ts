@@ -1,5 +1,5 @@
 /** The text that checks read and show: JSON paths, and quotes of what a server said. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { encodeText, Secret } from '../../../../src/model/secret.ts';
 import { parseJsonPath, valueAtPath } from '../../../../src/services/described/checks/json-path.ts';
@@ -24,9 +24,9 @@ describe('a JSON path', () => {
   const written = (steps: readonly (string | number)[]): string =>
     `$${steps.map((step) => `[${JSON.stringify(step)}]`).join('')}`;
 
-  it('finds the value at any depth, under any key', () => {
+  it('finds the value at any depth, under any key', async () => {
     const steps = fc.array(fc.oneof(fc.string({ unit: 'binary' }), fc.constant('__proto__'), fc.nat(5)));
-    fc.assert(
+    await fc.assert(
       fc.property(steps, fc.integer(), (path, value) => {
         const document = path.reduceRight<unknown>(
           (inner, step) =>
@@ -40,9 +40,9 @@ describe('a JSON path', () => {
     );
   });
 
-  it('never throws, and what it accepts means the same when written out', () => {
+  it('never throws, and what it accepts means the same when written out', async () => {
     const text = fc.string({ unit: fc.constantFrom(...`ab01.[]"'$\\* `), maxLength: 8 });
-    fc.assert(
+    await fc.assert(
       fc.property(text, (path) => {
         const steps = parseJsonPath(path);
         if (steps !== undefined) expect(parseJsonPath(written(steps))).toEqual(steps);
@@ -57,18 +57,18 @@ describe('a JSON path', () => {
 });
 
 describe('a quote', () => {
-  it('is one short line that a terminal only prints', () => {
-    fc.assert(
+  it('is one short line that a terminal only prints', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary', maxLength: 400, size: 'max' }), (text) => {
         expect(quoted(`\u001b[2J\r\n${text}`, [])).toMatch(/^"[^\p{Cc}\p{Cf}\p{Cs}\u2028\u2029]{1,161}"$/u);
       }),
     );
   });
 
-  it('shows no secret, whether whole, escaped or cut', () => {
+  it('shows no secret, whether whole, escaped or cut', async () => {
     const value = fc.string({ unit: fc.constantFrom(...'QXZ"\\&'), minLength: 10, maxLength: 300 });
     const form = fc.constantFrom(undefined, 'json' as const, 'url' as const);
-    fc.assert(
+    await fc.assert(
       fc.property(value, form, fc.integer({ min: 8, max: 400 }), (clear, encoding, cut) => {
         const echo = (encoding === undefined ? clear : encodeText(clear, encoding)).slice(0, cut);
         expect(quoted(`bad <${echo}>`, [new Secret('key', '1', clear)])).toBe('"bad <[secret]>"');

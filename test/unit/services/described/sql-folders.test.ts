@@ -1,5 +1,5 @@
 /** Which files of a folder run, and which are refused. The markers and names of "unknown" tools are made up. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { optionsSchema, type Task } from '../../../../src/services/described/options.ts';
 import { readMigrations } from '../../../../src/services/described/sql/read.ts';
@@ -77,7 +77,7 @@ it('refuses a file that takes its work back, whatever the comment between says',
     ['GRANT SELECT ON a TO b', 'REVOKE SELECT ON a FROM b'],
   );
   await fc.assert(
-    fc.asyncProperty(pairs, fc.string(), async ([up, down], marker) => {
+    fc.property(pairs, fc.string(), async ([up, down], marker) => {
       expect(await judged({ '1.sql': `${up};\n--${marker}\n${down};` })).toMatch(/^refused: .*undo part/);
     }),
   );
@@ -195,7 +195,7 @@ it('evaluates any text, and keeps nothing of an undo part', async () => {
   ];
   const text = fc.array(fc.constantFrom(...pieces), { size: 'medium' }).map((all) => all.join(''));
   await fc.assert(
-    fc.asyncProperty(text, text, async (up, down) => {
+    fc.property(text, text, async (up, down) => {
       expect(await judged({ '1.sql': up + down })).toMatch(/^(refused: )?1\.sql/);
       const { rest = '' } = sectionsOf(`-- migrate:up\n${up}\n-- migrate:down\n${down}`) ?? {};
       expect(rest.trim()).toBe(`-- migrate:up\n${up}`.trim());

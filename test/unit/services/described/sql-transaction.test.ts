@@ -1,5 +1,5 @@
 /** Only a file that is one transaction, or says that it wants none, runs without the guard against COMMIT. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { statementsOf } from '../../../../src/services/described/sql/statements.ts';
 import { transactionOf } from '../../../../src/services/described/sql/transaction.ts';
@@ -27,7 +27,7 @@ it.each([
   expect(kindOf(text)).toBe(kind);
 });
 
-it('takes no text in a string, a name or a comment for a statement', () => {
+it('takes no text in a string, a name or a comment for a statement', async () => {
   const text = fc
     .array(fc.constantFrom('; COMMIT;', "'", '"', '--', '/*', '$$', '\\', 'e', ' '))
     .map((all) => all.join(''));
@@ -38,7 +38,7 @@ it('takes no text in a string, a name or a comment for a statement', () => {
     (s: string) => `$q$${s}$q$`,
     (s: string) => `--${s}\n`,
   ];
-  fc.assert(
+  await fc.assert(
     fc.property(text, fc.constantFrom(...forms), (inner, form) => {
       expect(kindOf(`BEGIN; SELECT ${form(inner)}; COMMIT;`)).toBe('own');
       expect(kindOf(`BEGIN; SELECT ${form(inner)}; COMMIT; SELECT 1; COMMIT;`)).toBe('guarded');

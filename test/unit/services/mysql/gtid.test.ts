@@ -1,5 +1,5 @@
 /** Sets of GTIDs are compared as the servers themselves would. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { withNext } from '../../../../src/backup/mysql/servers/mysql/executed.ts';
 import {
@@ -54,26 +54,26 @@ describe('a GTID set of MySQL', () => {
     }
   });
 
-  it('has one more number where that belongs, and none twice', () => {
+  it('has one more number where that belongs, and none twice', async () => {
     const one = fc.property(sets, fc.integer({ min: 1, max: 45 }), (set, number) => {
       const before = { number: countSet(set), set };
       const next = withNext(before, a, number);
       const wanted = parsed([formatSet(set), `${a}:${number}`].filter(Boolean).join(','));
       expect([next.number, formatSet(next.set)]).toEqual([countSet(wanted), formatSet(wanted)]);
     });
-    fc.assert(one);
+    await fc.assert(one);
   });
 
-  it('survives being written and read', () => {
-    fc.assert(
+  it('survives being written and read', async () => {
+    await fc.assert(
       fc.property(sets, (set) => {
         expect(parsed(formatSet(set))).toEqual(set);
       }),
     );
   });
 
-  it('is subtracted member by member', () => {
-    fc.assert(
+  it('is subtracted member by member', async () => {
+    await fc.assert(
       fc.property(sets, sets, (own, other) => {
         const rest = [...members(own)].filter((one) => !members(other).has(one));
         const difference = subtractSets(own, other);
@@ -106,13 +106,13 @@ describe("MariaDB's binary log state", () => {
     for (const text of ['0-1', 'x', `${a}:1`, '0-1-5,']) expect(parseBinlogState(text), text).toBeUndefined();
   });
 
-  it('is never beyond itself, and beyond nothing exactly when it is contained', () => {
+  it('is never beyond itself, and beyond nothing exactly when it is contained', async () => {
     const states = fc
       .array(fc.tuple(fc.nat(1), fc.integer({ min: 1, max: 3 }), fc.integer({ min: 1, max: 9 })), {
         maxLength: 6,
       })
       .map((parts) => state(parts.map((p) => p.join('-')).join(',')));
-    fc.assert(
+    await fc.assert(
       fc.property(states, states, (own, other) => {
         expect(beyond(own, own)).toEqual([]);
         const contained = [...own].every(([key, n]) => n <= (other.get(key) ?? 0));
@@ -143,11 +143,11 @@ describe('what a MariaDB server has beyond another', () => {
     expect(names('0-1-602,0-3-601', '0-1-602')).toBe('0-3-601 and up to 600 before it');
   });
 
-  it('is never counted wrongly, whoever wrote since they diverged', () => {
+  it('is never counted wrongly, whoever wrote since they diverged', async () => {
     const servers = fc.array(fc.integer({ min: 1, max: 3 }), { maxLength: 8 });
     const stateOf = (history: readonly number[]) =>
       new Map(history.map((server, i) => [`0-${server}`, i + 1] as const));
-    fc.assert(
+    await fc.assert(
       fc.property(servers, servers, servers, (before, lost, since) => {
         // Who wrote on after they parted wrote on one side only.
         const own = [...before, ...lost];

@@ -1,5 +1,5 @@
 /** What an agent says of the record: with its server or without, and never what it did not read in this pass. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Facts } from '../../../../src/model/facts.ts';
 import { known, unknown } from '../../../../src/model/reading.ts';
@@ -90,10 +90,10 @@ describe('the stage of the record', () => {
     ]);
   });
 
-  it('never acknowledges less than before, whatever the store shows', () => {
+  it('never acknowledges less than before, whatever the store shows', async () => {
     const epoch = fc.integer({ min: 1, max: 5 });
     const list = fc.integer({ min: 1, max: 3 });
-    fc.assert(
+    await fc.assert(
       fc.property(epoch, epoch, list, list, (read, before, shown, voters) => {
         const writers = Array.from({ length: read }, (_, i) => by.writerEntry(i + 1, 'i-1'));
         const lists = Array.from({ length: shown }, (_, i) => ({ ...by.votersEntry(), number: i + 1 }));

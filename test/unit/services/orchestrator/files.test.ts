@@ -1,5 +1,5 @@
 /** Orchestrator's secrets on disk: in files of their own, and nothing breaks out of its quotes. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { reveal } from '../../../../src/host/reveal.ts';
 import { describeText, Secret, type Text } from '../../../../src/model/secret.ts';
@@ -54,8 +54,8 @@ describe('the credentials file', () => {
     );
   });
 
-  it('gives back every password, whatever it is made of', () => {
-    fc.assert(
+  it('gives back every password, whatever it is made of', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'grapheme', minLength: 1 }), (value) => {
         const text = reveal(credentialsFile(secrets(value)).content);
         expect(parseCnf(text)['password']).toBe(value);
@@ -84,9 +84,9 @@ describe('the private configuration file', () => {
     expect(parsePrivate(privateFile({ topology, api }).content)['ReplicationCredentialsQuery']).toBe('');
   });
 
-  it('is JSON and SQL for every password', () => {
+  it('is JSON and SQL for every password', async () => {
     const text = fc.string({ unit: 'grapheme', minLength: 1 });
-    fc.assert(
+    await fc.assert(
       fc.property(text, text, (api, replication) => {
         const parsed = parsePrivate(privateFile(secrets('x', api, replication)).content);
         expect(parsed['HTTPAuthPassword']).toBe(api);

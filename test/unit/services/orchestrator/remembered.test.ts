@@ -1,5 +1,5 @@
 /** A host that comes back while the store is silent: Orchestrator starts with what stands there, or waits. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Facts } from '../../../../src/model/facts.ts';
 import { known, unknown } from '../../../../src/model/reading.ts';
@@ -150,9 +150,9 @@ const rolesOf = (store: string | readonly number[]): Facts['roles'] => {
 };
 
 describe('whatever the store says and the host remembers', () => {
-  it('a start without a written file is of a formed host and of a file that says what was agreed', () => {
+  it('a start without a written file is of a formed host and of a file that says what was agreed', async () => {
     let starts = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(world, ({ store, kept, file, formed: of, secret, expected, active }) => {
         const given = facts({
           members: known(list(members(1, 2, 3)), instant(0)),

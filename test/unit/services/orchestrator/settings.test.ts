@@ -1,5 +1,5 @@
 /** orchestrator.conf.json: what is rendered, what may be passed through, what is refused and why. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { phases } from '../../../../src/failover/hooks/events/phases.ts';
 import { hookSettings, renderSettings } from '../../../../src/services/orchestrator/desired-settings.ts';
@@ -105,7 +105,7 @@ describe('the rendered file', () => {
     expect(hot.filter((key) => !rendered.has(key))).toEqual(elsewhere);
   });
 
-  it('is of the right type in every key, whatever the options: a wrong one ends Orchestrator', () => {
+  it('is of the right type in every key, whatever the options: a wrong one ends Orchestrator', async () => {
     const anyOptions = fc.record({
       fencing: fc.constantFrom('strict', 'fast'),
       poll_seconds: fc.integer({ min: 1, max: 60 }),
@@ -113,7 +113,7 @@ describe('the rendered file', () => {
       http_port: fc.integer({ min: 1, max: 65_535 }),
       hooks: fc.record({ veto: fc.record({ graceful: fc.boolean(), failover: fc.boolean() }) }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(anyOptions, (given) => {
         const wrong = Object.entries(render(given)).filter(([key, value]) => {
           const setting = settingsTable.get(key);

@@ -1,5 +1,5 @@
 /** What a PostgreSQL service does with the data, the programs and the secret that it finds. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { reveal } from '../../../../src/host/reveal.ts';
 import { unknown } from '../../../../src/model/reading.ts';
@@ -99,9 +99,9 @@ describe('the login', () => {
     ]);
   });
 
-  it('reaches dependents as a URL, whatever its characters', () => {
+  it('reaches dependents as a URL, whatever its characters', async () => {
     const text = fc.string({ unit: 'grapheme', minLength: 1, maxLength: 1 }).map((one) => `@:/%${one}?#`);
-    fc.assert(
+    await fc.assert(
       fc.property(text, text, text, (user, password, database) => {
         const input = inputOf({ user, database, url_variable: 'SHOP' });
         const offered = postgresqlProfile.offer?.(input)(secretOf({ db: password }).value);

@@ -1,5 +1,5 @@
 /** Options and people's edits in the same files. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   editsIn,
@@ -109,10 +109,10 @@ describe('drift', () => {
   });
 });
 
-it("keeps every line that is not the agent's, in any text", () => {
+it("keeps every line that is not the agent's, in any text", async () => {
   const line = fc.oneof(fc.string(), fc.constantFrom('a = 1', ' A 5', 'ab = 1', '#a = 1', 'constructor = 1'));
   const isOurs = (text: string): boolean => /^\s*a(?![\w.$])/i.test(text);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(line), (lines) => {
       const text = lines.map((one) => `${one}\n`).join('');
       const before = { a: 'a = 1' };
@@ -126,5 +126,5 @@ it("keeps every line that is not the agent's, in any text", () => {
       expect(mergeRules(text, ['old rule'], ['new rule'])).toBe(`${text}new rule\n`);
     }),
   );
-  fc.assert(fc.property(fc.json(), (text) => parseWritten(text) === undefined));
+  await fc.assert(fc.property(fc.json(), (text) => parseWritten(text) === undefined));
 });

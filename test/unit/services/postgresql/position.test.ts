@@ -1,6 +1,6 @@
 /** Positions in the WAL, across timelines. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   collide,
@@ -54,12 +54,12 @@ describe('a position', () => {
     ]);
   });
 
-  it('is contained in nothing if it cannot be read, and any history file gives one that can', () => {
+  it('is contained in nothing if it cannot be read, and any history file gives one that can', async () => {
     const text = fc.string({
       unit: fc.constantFrom(...'019AFz:,./\t\n #', '# hostkeel ', '12345678901'),
       maxLength: 40,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(text, (one) => {
         expect(contains(one, one)).toBe(spansOf(one) !== undefined);
         expect(tipOf(positionAt(7, one, 9n))).toMatchObject({ timeline: 7, end: 9n });

@@ -1,5 +1,5 @@
 /** When the copy of a control file tells a primary's last position. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { serverReport } from '../../../../src/failover/role/server-report.ts';
 import { known, unknown } from '../../../../src/model/reading.ts';
@@ -44,9 +44,9 @@ describe('the copy of a control file', () => {
       expect(parseShutdown(copy.slice(0, length))).toBeUndefined();
   });
 
-  it('is read without an error, whatever stands in it', () => {
+  it('is read without an error, whatever stands in it', async () => {
     const damaged = fc.tuple(fc.nat(copy.length), fc.string());
-    fc.assert(
+    await fc.assert(
       fc.property(damaged, ([at, text]) => void parseShutdown(copy.slice(0, at) + text + copy.slice(at))),
     );
   });

@@ -1,5 +1,5 @@
 /** Whatever ails the hosts, and whichever host is asked: what the overview says is so. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decideDrill } from '../../../../src/failover/drill/decide.ts';
 import { drillReport } from '../../../../src/failover/drill/report.ts';
@@ -178,7 +178,7 @@ describe('the overview of a primary with two replicas', () => {
     expect(overview.sentence).toContain('would not be survived: no Orchestrator is configured');
   });
 
-  it('shows what hosts publish as text: no line and no escape of theirs reaches a terminal', () => {
+  it('shows what hosts publish as text: no line and no escape of theirs reaches a terminal', async () => {
     const linesWith = (text: string) =>
       overviewLines(
         overviewIn({
@@ -193,7 +193,7 @@ describe('the overview of a primary with two replicas', () => {
         }),
         plain,
       );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary-ascii' }), (text) => {
         expect(linesWith(text).join('')).not.toMatch(/\p{Cc}/u);
       }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { OperatorError } from '../../../../src/model/errors.ts';
 import { profiles } from '../../../../src/services/index.ts';
@@ -86,7 +86,7 @@ describe('a JSON process file', () => {
       maxLength: 4,
     });
     return fc.assert(
-      fc.asyncProperty(names, fc.array(text), async (all, args) => {
+      fc.property(names, fc.array(text), async (all, args) => {
         const processes = Object.fromEntries(all.map((name) => [name, { command: 'x', args }]));
         const { loaded, label } = await loadJson({ processes });
         expect(Object.keys(loaded.config.services).map(label)).toEqual(all);
@@ -104,7 +104,7 @@ describe('a JSON process file', () => {
       fc.dictionary(fc.string(), fc.dictionary(keys, fc.jsonValue())),
     );
     return fc.assert(
-      fc.asyncProperty(processes, async (value) => {
+      fc.property(processes, async (value) => {
         await loadJson({ processes: value }).catch((error) => expect(error).toBeInstanceOf(OperatorError));
       }),
       { numRuns: 60 },

@@ -139,8 +139,7 @@ const isFetchStalled = ({ at }: Facts, { phase, movedAt = at.wall }: CopyProgres
   ['connecting', 'receiving'].includes(phase) && at.wall - movedAt >= stillMs;
 
 export type JoiningVerdict =
-  | { readonly kind: 'drop'; readonly because: string }
-  | { readonly kind: 'wait'; readonly because: string };
+  { readonly kind: 'drop'; readonly because: string } | { readonly kind: 'wait'; readonly because: string };
 
 /** Whether to drop the backup or to wait. Undefined while it is being fetched, and once it may be used. */
 export const evaluateJoining = (

@@ -1,5 +1,5 @@
 /** Random histories for the commits of the model. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { kinds } from '../events.ts';
 import { type CommitEvent, type CommitHistory, commitKinds } from './events.ts';
 import type { Setting } from './world.ts';

@@ -1,5 +1,5 @@
 /** Measures how soon the model has a primary and following replicas again, once its faults have stopped. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { lastActivated } from '../../../../../src/cluster/record/epochs.ts';
 import { patienceMs } from '../../../../../src/failover/election/outage.ts';
 import {

@@ -2,7 +2,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { type Covered, covering, type StoredLog } from '../../../../../src/backup/mysql/binlogs/entry.ts';
 import type { Transaction } from '../../../../../src/backup/mysql/binlogs/kind.ts';
@@ -100,7 +100,7 @@ const logOf = (gtids: readonly string[], from: number, to: number): StoredLog =>
   };
 };
 
-it('leads from any transaction to any second, however the history is cut into logs', () => {
+it('leads from any transaction to any second, however the history is cut into logs', async () => {
   const some = fc.double({ min: 0, max: 1, noNaN: true });
   const property = fc.property(
     history,
@@ -133,7 +133,7 @@ it('leads from any transaction to any second, however the history is cut into lo
       expect(replayed.map(({ gtid }) => gtid)).toEqual(gtids.slice(start, moment));
     },
   );
-  fc.assert(property, { numRuns: 200 });
+  await fc.assert(property, { numRuns: 200 });
 });
 
 it('leaves out what a lost server alone had written', () => {
@@ -148,7 +148,7 @@ it('leaves out what a lost server alone had written', () => {
   expect(shared && showPoint(shared)).toBe(`${a}:1-3`);
 });
 
-it('is refused where it is damaged, and never read for ever', () => {
+it('is refused where it is damaged, and never read for ever', async () => {
   const whole = readFileSync('test/fixtures/mysql/binlog-9.7-tagged');
   const property = fc.property(fc.nat(whole.length - 1), fc.nat(255), (at, byte) => {
     const bytes = Buffer.from(whole);
@@ -159,6 +159,6 @@ it('is refused where it is damaged, and never read for ever', () => {
       expect(error).toBeInstanceOf(OperatorError);
     }
   });
-  fc.assert(property, { numRuns: 2_000 });
+  await fc.assert(property, { numRuns: 2_000 });
   expect(() => scanned(Buffer.from([0xfd, 0x62, 0x69, 0x6e]))).toThrow('or is encrypted');
 });

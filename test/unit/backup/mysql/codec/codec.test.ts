@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { createZstdDecompress } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ensurePackages } from '../../../../../lab/apt.ts';
 import { byteReader } from '../../../../../src/backup/mysql/codec/bytes.ts';
@@ -34,7 +34,7 @@ describe('bytes that are read in pieces', () => {
   it('are the same, whatever pieces they came in', async () => {
     const sizes = fc.array(fc.integer({ min: 0, max: 50 }), { maxLength: 20 });
     await fc.assert(
-      fc.asyncProperty(sizes, sizes, async (came, asked) => {
+      fc.property(sizes, sizes, async (came, asked) => {
         const all = Buffer.from(Array.from({ length: came.reduce((a, b) => a + b, 0) }, (_, i) => i % 256));
         async function* source(): AsyncGenerator<Buffer> {
           let at = 0;
@@ -68,7 +68,7 @@ describe('encrypted data', () => {
     const sealed = await seal(randomBytes(70_000));
     const place = fc.integer({ min: 0, max: sealed.length - 1 });
     await fc.assert(
-      fc.asyncProperty(place, fc.integer({ min: 1, max: 255 }), async (at, flip) => {
+      fc.property(place, fc.integer({ min: 1, max: 255 }), async (at, flip) => {
         const changed = Buffer.from(sealed);
         changed[at] = (changed[at] ?? 0) ^ flip;
         await expect(open(changed)).rejects.toThrow(/^record \d of the encrypted data/);

@@ -169,7 +169,7 @@ it('keeps the turn during a long upload', async () => {
       turns.push((await isTurnNow(logs, { host, incarnationId }, 'replica', every, signal)).isTurn);
       return turns.at(-1) === true;
     };
-    for (const until = Date.now() + 20_000; (await isTurn()) && Date.now() < until; );
+    for (const until = Date.now() + 20_000; (await isTurn()) && Date.now() < until;);
     return target.keys();
   };
   expect(await storeInTurn(runOf({ ...target, keys }))).toMatchObject({ logs: 1 });

@@ -1,5 +1,5 @@
 /** The option file of a private server, made from what a manifest or an archive says. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { parseSettings, settingsText } from '../../../../../src/backup/mysql/servers/server-settings.ts';
 
@@ -29,8 +29,8 @@ it('keeps the listed keys of an archive, and nothing that runs code or names ano
   ]);
 });
 
-it('writes any value on one line, and reads it back', () => {
-  fc.assert(
+it('writes any value on one line, and reads it back', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: 'binary-ascii' }), (value) => {
       const text = settingsText({
         variables: { file_key_management_filekey: value },

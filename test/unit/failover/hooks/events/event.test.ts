@@ -1,5 +1,5 @@
 /** An event is made of whatever Orchestrator passes: recorded environments, and the worst that can come. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   makeEvent,
@@ -113,10 +113,10 @@ describe('a hook event', () => {
     expect(event.invalid).toContain('V39 was cut from 20000 characters');
   });
 
-  it('stays bounded and serialisable whatever is in the environment', () => {
+  it('stays bounded and serialisable whatever is in the environment', async () => {
     const any = fc.nat({ max: 0xff_ff }).map((code) => String.fromCharCode(code));
     const unit = fc.oneof(fc.constantFrom('"', '\\', '\n', '\u{1f600}'), any);
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.constantFrom(...phases.map((p) => p.name)),
         fc.dictionary(

@@ -1,5 +1,5 @@
 /** The journal forgets whole recoveries, the oldest first, and never one that may still go on. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { JournaledEvent } from '../../../../../src/failover/hooks/events/event.ts';
 import { journalLimits, toDrop } from '../../../../../src/failover/hooks/events/retention.ts';
@@ -67,14 +67,14 @@ describe('the journal forgets', () => {
   });
 });
 
-it('never a running recovery or half of one, and otherwise keeps to its limit', () => {
+it('never a running recovery or half of one, and otherwise keeps to its limit', async () => {
   const phase = fc.constantFrom('detection', 'pre', 'post-master', 'post', 'post-unsuccessful', 'unknown');
   const spec = fc.record({
     phase,
     uid: fc.constantFrom('', 'a', 'b', 'c', 'd'),
     ago: fc.integer({ min: 0, max: 3 * day }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(spec, { maxLength: 40 }), fc.integer({ min: 1, max: 20 }), (specs, count) => {
       const events = specs.map((s, i) => ({ ...event(now - s.ago, s.phase, s.uid), id: `${i}` }));
       const dropped = new Set(toDrop(events, now, { count, ageMs: 2 * day, fewest: 0 }));

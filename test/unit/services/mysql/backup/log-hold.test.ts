@@ -1,5 +1,5 @@
 /** Binary logs stay for whoever needs them, as long as the disk has room. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   decideHold,
@@ -51,8 +51,8 @@ const agesOf = (list: readonly LogNeed[], more: Partial<HoldInput> = {}) => {
 };
 
 describe('binary logs', () => {
-  it('are never purged while needed or younger than a week, as long as there is space', () => {
-    fc.assert(
+  it('are never purged while needed or younger than a week, as long as there is space', async () => {
+    await fc.assert(
       fc.property(needs, fc.nat(20 * day), (list, age) => {
         const { purge, dropped } = decide(list, { age });
         const gone = purge?.written ?? 0;

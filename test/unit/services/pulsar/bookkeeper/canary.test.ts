@@ -1,5 +1,5 @@
 /** The entry that a bookie has to store, and the older ones that it is asked for. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Canary } from '../../../../../src/services/common/canary.ts';
 import { storeCanary } from '../../../../../src/services/pulsar/bookkeeper/canary.ts';
@@ -88,12 +88,12 @@ const metadataOf = (
 };
 
 describe("a bookie's share of a ledger", () => {
-  it('is the first entry that the striping gives it', () => {
+  it('is the first entry that the striping gives it', async () => {
     const members = fc
       .shuffledSubarray([...'abcde'], { minLength: 3, maxLength: 3 })
       .map((all) => all.join(''));
     const count = fc.nat(8);
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 3 }),
         members,
@@ -116,8 +116,8 @@ describe("a bookie's share of a ledger", () => {
     );
   });
 
-  it('is none for noise', () => {
-    fc.assert(
+  it('is none for noise', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array(), (bytes) => {
         expect(
           shareOf(`BookieMetadataFormatVersion\t3\n${Buffer.from(bytes).toString('latin1')}`, 'bookie-1'),

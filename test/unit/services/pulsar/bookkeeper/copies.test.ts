@@ -1,5 +1,5 @@
 /** What a bookie's agent makes of the ledgers' copies. Host 3 is terminated, and host 4 has taken its place. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ledgersReport } from '../../../../../src/cluster/reports/ledgers.ts';
 import { known } from '../../../../../src/model/reading.ts';
@@ -87,7 +87,7 @@ describe('the count', () => {
         write: fc.integer({ min: 1, max: size }),
       }),
     );
-    const agrees = fc.asyncProperty(ledger, async ({ write, ...rest }) => {
+    const agrees = fc.property(ledger, async ({ write, ...rest }) => {
       const holders = Array.from({ length: rest.on.length * rest.entries }, (_, entry) => {
         const ensemble = rest.on[Math.floor(entry / rest.entries)] ?? [];
         return Array.from({ length: write }, (_, copy) => ensemble[(entry + copy) % ensemble.length]);

@@ -1,5 +1,5 @@
 /** The message that a broker has to take and deliver, and the start that waits for it. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it, vi } from 'vitest';
 import { known } from '../../../../../src/model/reading.ts';
 import { describeText, Secret } from '../../../../../src/model/secret.ts';
@@ -56,7 +56,7 @@ it('does not mistake noise for a delivered message', async () => {
     .uint8Array({ maxLength: 40 })
     .map((bytes) => packetOf(packetOf(Buffer.from(bytes))).toString('latin1'));
   await fc.assert(
-    fc.asyncProperty(noise, async (text) => {
+    fc.property(noise, async (text) => {
       const said = [text];
       expect((await tried({ says: () => said.pop() ?? '' }, undefined, 1)).canary.kind).not.toBe('done');
     }),

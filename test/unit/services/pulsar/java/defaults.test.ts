@@ -1,5 +1,5 @@
 /** Servers start from their distribution's settings, and what has to agree is derived or refused. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { JsonObject } from '../../../../../src/model/json.ts';
 import { known, unknown } from '../../../../../src/model/reading.ts';
@@ -39,7 +39,7 @@ describe('a properties file', () => {
     expect(parseProperties(text)).toEqual({ a: '2', b: 'xy', c: 'z\\', d: '', 'e f': 'A=', g: 'end' });
   });
 
-  it('gives back any value that the agent wrote, and any text gives something', () => {
+  it('gives back any value that the agent wrote, and any text gives something', async () => {
     const noise = fc.string({ unit: fc.constantFrom(...'\\\\=: #!u0aé\n\r') });
     const holds = fc.property(noise, (text) => {
       parseProperties(text);
@@ -49,7 +49,7 @@ describe('a properties file', () => {
         next: '1',
       });
     });
-    fc.assert(holds, { seed: 1, numRuns: 500 });
+    await fc.assert(holds, { seed: 1, numRuns: 500 });
   });
 });
 

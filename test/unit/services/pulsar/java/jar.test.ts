@@ -1,5 +1,5 @@
 /** The jar reader on random jars, whole and damaged. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { textsOf } from '../../../../../src/services/pulsar/java/jar.ts';
 import { type Constant, classOf, widths, zipOf } from '../../../../support/java/jar.ts';
@@ -17,8 +17,8 @@ type Classes = typeof classes extends fc.Arbitrary<infer T> ? T : never;
 const jarOf = (all: Classes): Buffer =>
   zipOf(all.map(({ pool, ...how }, at) => ({ name: `a/C${at}.class`, content: classOf(pool), ...how })));
 
-it('reads the texts of each class, and none of a class that is not there', () => {
-  fc.assert(
+it('reads the texts of each class, and none of a class that is not there', async () => {
+  await fc.assert(
     fc.property(classes, (all) => {
       const jar = jarOf(all);
       expect([...all, 'absent'].map((_, at) => textsOf(jar, `a/C${at}`))).toEqual([
@@ -35,12 +35,12 @@ it('does not take a class for another whose name has its name in it', () => {
   expect(textsOf(jar, 'a/C')).toEqual(['a/C.class']);
 });
 
-it('reads a damaged jar, or says that it is damaged', () => {
+it('reads a damaged jar, or says that it is damaged', async () => {
   const edits = fc.array(fc.tuple(fc.nat(), fc.oneof(fc.constantFrom(0, 255), fc.nat(255))), {
     maxLength: 4,
   });
   const ends = new Set<string>();
-  fc.assert(
+  await fc.assert(
     fc.property(classes, edits, fc.option(fc.nat(), { freq: 2 }), (all, changes, cut) => {
       const jar = jarOf(all);
       for (const [at, byte] of changes) jar[at % jar.length] = byte;

@@ -1,5 +1,5 @@
 /** However hosts learn of a change, hear each other and restart, no service loses another, and all end as configured. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { goalOf } from '../../../../../src/services/pulsar/security/goal.ts';
 import { cutOff, SimulatedHost, settle, type Wish } from '../../../../support/pulsar/postures.ts';
@@ -48,7 +48,7 @@ const events = fc.array(
   { minLength: 40, maxLength: 120 },
 );
 
-it('breaks no connection, even if servers crash out of turn and agents become unreachable', () => {
+it('breaks no connection, even if servers crash out of turn and agents become unreachable', async () => {
   const isSafe = fc.property(wishes, wishes, events, (before, after, history) => {
     const hosts = formed(before);
     const check = (): void => expect(cutOff(hosts)).toEqual([]);
@@ -64,10 +64,10 @@ it('breaks no connection, even if servers crash out of turn and agents become un
     settle(hosts, check);
     expectAsWanted(hosts);
   });
-  fc.assert(isSafe, { numRuns: 25 });
+  await fc.assert(isSafe, { numRuns: 25 });
 }, 120_000);
 
-it('turns back from the middle of a change', () => {
+it('turns back from the middle of a change', async () => {
   const turnsBack = fc.property(wishes, wishes, fc.nat(12), (before, after, steps) => {
     const hosts = formed(before);
     let taken = 0;
@@ -80,7 +80,7 @@ it('turns back from the middle of a change', () => {
     settle(hosts, () => expect(cutOff(hosts)).toEqual([]));
     expectAsWanted(hosts);
   });
-  fc.assert(turnsBack, { numRuns: 15 });
+  await fc.assert(turnsBack, { numRuns: 15 });
 }, 120_000);
 
 it.each([0, 4, 9, 14])('lets a new host join after %i restarts of the way from plain to closed', (steps) => {

@@ -4,7 +4,7 @@ import { createHmac, X509Certificate } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { reveal } from '../../../../../src/host/reveal.ts';
 import type { JsonObject } from '../../../../../src/model/json.ts';
@@ -101,7 +101,7 @@ describe("the agents' authority", () => {
     expect(issue(secretFor('a', seed), request).chain).toBe(issue(secretFor('b', seed), request).chain);
   });
 
-  it('writes any number of names and any year so that they are read back', () => {
+  it('writes any number of names and any year so that they are read back', async () => {
     const years = fc.integer({ min: 2020, max: 2200 });
     const readsBack = fc.property(
       fc.array(fc.domain(), { minLength: 1, maxLength: 51 }),
@@ -115,7 +115,7 @@ describe("the agents' authority", () => {
         expect(read.validToDate.getTime()).toBe(until);
       },
     );
-    fc.assert(readsBack, { numRuns: 20 });
+    await fc.assert(readsBack, { numRuns: 20 });
   });
 
   it.each([
@@ -204,9 +204,9 @@ describe("an operator's certificates", () => {
     expect((await read()).material.certificates).toHaveLength(1);
   });
 
-  it('never make the reader throw, however they are damaged', () => {
+  it('never make the reader throw, however they are damaged', async () => {
     const { certificate } = given;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(certificate.length), fc.nat(40), fc.string(), (at, length, put) => {
         const found = certificatesIn(certificate.slice(0, at) + put + certificate.slice(at + length));
         expect(found?.length ?? 0).toBeLessThanOrEqual(2);
@@ -225,7 +225,7 @@ it('signs a token for the agent with the very bytes of the key', async () => {
   expect(tokens.map(({ value }) => keyIdIn(value))).toEqual(keys.map(({ id }) => id));
 });
 
-it('finds the clients of the plain ports, ignoring listeners, closed connections and other ports', () => {
+it('finds the clients of the plain ports, ignoring listeners, closed connections and other ports', async () => {
   const table = `  sl  local_address rem_address   st tx_queue rx_queue
    0: 00000000:19FA 00000000:0000 0A 00000000:00000000
    1: 0100000A:19FA 0700090A:C001 01 00000000:00000000
@@ -234,7 +234,7 @@ it('finds the clients of the plain ports, ignoring listeners, closed connections
   10: 0000000000000000FFFF00000100000A:1F90 0000000000000000FFFF00000A00090A:C004 01 00000000:00000000
   11: 0100000A:C005 0200000A:19FA 01 00000000:00000000`;
   expect(connectedTo(table, [6650, 8080])).toEqual(['10.9.0.10', '10.9.0.7']);
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.nat(table.length),
       fc.string(),

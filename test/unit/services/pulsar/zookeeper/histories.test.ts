@@ -1,5 +1,5 @@
 /** An ensemble grows while hosts are lost, restart and come back in any order: no write is ever lost, and it comes to rest. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { slotsIn } from '../../../../../src/services/pulsar/zookeeper/members.ts';
 import type { Machine } from '../../../../support/zookeeper/machine.ts';
@@ -130,9 +130,9 @@ const isLost = (world: World): boolean => {
   return holders.filter(({ volume }) => volume.log !== undefined).length < quorumOf(holders.length);
 };
 
-it('loses no write, and comes to rest', { timeout: 240_000 }, () => {
+it('loses no write, and comes to rest', { timeout: 240_000 }, async () => {
   let grown = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(ages, events, (age, history) => {
       const world = new World();
       world.rounds(8);
