@@ -1,4 +1,4 @@
-/** Credentials that expire while the daemon runs, and a metadata service that limits its rate. Only the wall clock is moved. */
+/** Credentials that expire while the daemon runs, and a metadata service that fails for a while. Only the wall clock is moved. */
 import { createServer } from 'node:http';
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { type MemorySsm, startMemorySsm } from '../../../lab/aws/memory-ssm.ts';
@@ -36,14 +36,20 @@ const daemon = () => {
   return () => store.list(within(20_000));
 };
 
+/** 403 is the answer of a metadata service that is turned off. */
+const troubles = [429, 403, 'nothing'] as const;
+type Trouble = (typeof troubles)[number];
+
 /** It gives out keys for six hours. */
 const instanceProfile = async () => {
-  const service = { isLimiting: false, asked: 0 };
+  const service = { trouble: undefined as Trouble | undefined, asked: 0, keys: 0 };
   const server = createServer(({ url = '' }, response) => {
     service.asked += 1;
-    if (service.isLimiting) return void response.writeHead(429).end();
+    if (service.trouble === 'nothing') return;
+    if (service.trouble !== undefined) return void response.writeHead(service.trouble).end();
     if (!url.endsWith('/security-credentials/role'))
       return void response.end(url.endsWith('/token') ? 'token' : 'role');
+    service.keys += 1;
     const AccessKeyId = keyFor(6 * hourMs);
     const Expiration = new Date(Number(AccessKeyId)).toISOString();
     response.end(JSON.stringify({ AccessKeyId, SecretAccessKey: 'dummy', Token: 'dummy', Expiration }));
@@ -59,8 +65,10 @@ it('renews instance profile credentials for a day, with three requests per key',
   const read = daemon();
   for (let hour = 0; hour < 24; hour += 1, pass(hourMs + 60_000)) await read();
   expect(ssm.calls).toHaveLength(24);
-  expect(new Set(ssm.calls.map(({ keyId }) => keyId)).size).toBe(4);
-  expect(service.asked).toBe(12);
+  // The SDK renews a key during its last hour, and the call does not wait for that.
+  expect(new Set(ssm.calls.map(({ keyId }) => keyId)).size).toBeOneOf([4, 5]);
+  await expect.poll(() => service.asked / service.keys, { timeout: 20_000 }).toBe(3);
+  expect(service.keys).toBeOneOf([4, 5]);
 });
 
 it('creates an entry at the first attempt a month after the last one', async () => {
@@ -72,19 +80,32 @@ it('creates an entry at the first attempt a month after the last one', async () 
   expect(ssm.calls).toHaveLength(2);
 });
 
-it('goes on with its key while the metadata service answers 429, and has a new one afterwards', async () => {
+it.each(troubles)(
+  'goes on with its key while the metadata service answers %s, and has a new one afterwards',
+  async (trouble) => {
+    const service = await instanceProfile();
+    const read = daemon();
+    await read();
+    service.trouble = trouble;
+    pass(6 * hourMs - 60_000);
+    await read();
+    await expect.poll(() => service.asked, { timeout: 20_000 }).toBeGreaterThan(3);
+    pass(120_000);
+    await expectFault(read(), 'denied');
+    service.trouble = undefined;
+    pass(15 * 60_000);
+    await read();
+  },
+);
+
+it.each(troubles)('gets its first key after the metadata service has answered %s', async (trouble) => {
   const service = await instanceProfile();
   const read = daemon();
-  await read();
-  service.isLimiting = true;
-  pass(6 * hourMs - 60_000);
-  await read();
-  await expect.poll(() => service.asked, { timeout: 20_000 }).toBeGreaterThan(3);
-  pass(120_000);
+  service.trouble = trouble;
   await expectFault(read(), 'denied');
-  service.isLimiting = false;
-  pass(15 * 60_000);
+  service.trouble = undefined;
   await read();
+  expect(ssm.calls).toHaveLength(1);
 });
 
 it('says that those in variables have expired, and what to do', async () => {
