@@ -9,7 +9,11 @@ import { createConnection } from 'mysql2/promise';
 const [file = '', ...addresses] = process.argv.slice(2);
 
 const attempt = async (url: URL): Promise<string> => {
-  const connection = await createConnection({ uri: url.href, connectTimeout: 20_000 });
+  const connection = await createConnection({
+    uri: url.href,
+    connectTimeout: 20_000,
+    allowPublicKeyRetrieval: true,
+  });
   connection.on('error', () => undefined);
   await connection.query({ sql: 'SHOW TABLES', timeout: 20_000 }).finally(() => connection.destroy());
   return 'ok';

@@ -47,7 +47,12 @@ interface Borrowed {
 
 const poolOf = ({ driver, login, workers }: PoolPlan, onDropped: () => void) => {
   if (driver === 'mysql') {
-    const pool = mysql2.createPool({ ...login, connectionLimit: workers, connectTimeout: 120_000 });
+    const pool = mysql2.createPool({
+      ...login,
+      connectionLimit: workers,
+      connectTimeout: 120_000,
+      allowPublicKeyRetrieval: true,
+    });
     const borrow = async (): Promise<Borrowed> => {
       const one = await pool.getConnection();
       return {

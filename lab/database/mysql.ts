@@ -18,6 +18,7 @@ const connect: Driver['connect'] = async ({ to, user = 'root', password = '', da
           host: to.host,
           port: to.port ?? 3306,
           enableKeepAlive: false,
+          allowPublicKeyRetrieval: true,
           ...(to.ca && { ssl: { ca: to.ca } }),
         };
   const connection = await mysql2.createConnection({

@@ -44,7 +44,8 @@ const optionsFor = (endpoint: SqlEndpoint, tls: boolean, ctx: CallContext): Conn
   const { host, port, credential } = endpoint;
   const login = { host, port, user: credential.username, password: reveal([credential.password]) };
   if (endpoint.tls !== undefined) return { ...common, ...login, ...verified(host, port, endpoint.tls) };
-  return { ...common, ...login, ...(tls ? unverified : {}) };
+  // Without TLS, MySQL wants the password encrypted with its RSA key. That key is as unverified as its certificate would be.
+  return { ...common, ...login, ...(tls ? unverified : { allowPublicKeyRetrieval: true }) };
 };
 
 /** mysql2 is CommonJS. In a bundle, its names are only on the default export. */

@@ -14,7 +14,13 @@ interface Cluster {
 }
 
 const login = async ({ address }: LabHost, user: string) => {
-  const client = await createConnection({ host: address, port: 33_306, user, password: 'secret' });
+  const client = await createConnection({
+    host: address,
+    port: 33_306,
+    user,
+    password: 'secret',
+    allowPublicKeyRetrieval: true,
+  });
   client.on('error', () => undefined);
   return client;
 };

@@ -46,7 +46,11 @@ const secretWith = (shop: string, other?: string): SecretBundle => {
 /** Returns `ok`, or the error's code. */
 const client = async (login: object, statement = 'SELECT 1'): Promise<string> => {
   try {
-    const connection = await createConnection({ ssl: { rejectUnauthorized: false }, ...login });
+    const connection = await createConnection({
+      ssl: { rejectUnauthorized: false },
+      allowPublicKeyRetrieval: true,
+      ...login,
+    });
     await connection.query(statement).finally(() => connection.end());
     return 'ok';
   } catch (error) {

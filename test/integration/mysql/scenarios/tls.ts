@@ -28,6 +28,7 @@ const login = async ({ address }: LabHost, ca?: string): Promise<string | undefi
     port,
     user: 'app',
     password: 'app',
+    allowPublicKeyRetrieval: true,
     ...(ca && { ssl: { ca } }),
   });
   const { stream } = (client as unknown as { connection: { stream: TLSSocket } }).connection;
