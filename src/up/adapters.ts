@@ -13,6 +13,7 @@ import { tcpLines } from '../host/tcp/tcp.ts';
 import { localUsers } from '../host/users/local.ts';
 import type { AgentState } from '../model/state.ts';
 import type { Programs } from './programs.ts';
+import { stoppableSql } from './stoppable-sql.ts';
 
 /** Caches the machine's facts. Each pass of each service reads them, and they do not change. */
 const readOnce = (machine: Machine): Machine => {
@@ -39,13 +40,13 @@ export const foregroundAdapters = (home: string, { clock, units, output }: Progr
     users: localUsers('/', processes),
     machine: readOnce(linuxMachine('/')),
     // Most files need none of these three, and loading them delays the start.
-    sql: {
+    sql: stoppableSql({
       query: async (...asked) => {
         const { mysql2Sql } = await import('../host/sql/mysql2.ts');
         const { withPostgres } = await import('../host/sql/postgres.ts');
         return withPostgres(mysql2Sql(clock)).query(...asked);
       },
-    },
+    }),
     http: {
       request: async (...asked) => (await import('../host/http/node.ts')).createHttp().request(...asked),
     },

@@ -42,7 +42,7 @@ export interface LaneDeps {
 /** Timeout for the readings of a pass, and for its checks, ms. */
 const readMs = 12_000;
 /** How long a stop waits for a check that is running, ms. A server logs an error for a check that is cut off. */
-const checkGraceMs = 2_000;
+export const checkGraceMs = 2_000;
 /** Delay between passes while something is waited for, ms: a tenth of the wait so far. */
 const pausesMs = { least: 10, most: 1_000 };
 /** More passes in a row than any chain of wants needs. A service that goes on changing is slowed down. */

@@ -10,7 +10,7 @@ import { unitNameOf } from '../model/program.ts';
 import { withRestartRequest } from '../model/state.ts';
 import { type ForegroundAdapters, foregroundAdapters, foregroundState } from './adapters.ts';
 import { type Publish, publisher, type Refused } from './home.ts';
-import { Lane, type LaneDeps, type Rig } from './lane.ts';
+import { checkGraceMs, Lane, type LaneDeps, type Rig } from './lane.ts';
 import { mentionAfterMs, type UpOutput } from './output.ts';
 import type { Programs } from './programs.ts';
 import { endingOf, inForeground, upServiceStatusOf } from './report/service-state.ts';
@@ -173,6 +173,7 @@ export class Up {
   async stop(): Promise<void> {
     this.#isEnding = true;
     await this.#lanes.keep([]);
+    await this.#adapters.sql.stop(checkGraceMs);
     await this.#adapters.units.stopAll((unit) => this.#needs(unit));
     await this.#loading;
     clearTimeout(this.#soon);

@@ -14,7 +14,8 @@ afterAll(() => place.leave());
 
 it('logs in with a password that the server has not cached yet', async () => {
   const top = mkdtempSync(join(tmpdir(), 'hostkeel-plain-'));
-  const [host, port] = [place.address('1'), 33_306];
+  const host = place.address('1');
+  const port = 33_306;
   const network = [
     '--skip-networking=OFF',
     '--skip-name-resolve',
