@@ -125,6 +125,8 @@ export interface PeerStatus {
   readonly v: 1;
   /** The agent signs its requests, and encrypts its answers to signed ones. Absent: an older agent. */
   readonly signs?: true;
+  /** The agent gives every cluster the same defaults. One without this field has to be upgraded before its cluster changes over. */
+  readonly safeDefaults?: true;
   readonly instance: string;
   readonly address: string;
   readonly cluster: string;

@@ -75,6 +75,7 @@ const statusOf = (
   const { server } = serverIn(services);
   return {
     v: 1,
+    safeDefaults: true,
     instance: self.instance,
     address: self.address,
     cluster: config.cluster.name,

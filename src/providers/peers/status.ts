@@ -117,6 +117,7 @@ const readable = ({ about, reasons, serving, ...rest }: PeerStatus): PeerStatus 
 const fields: { readonly [K in Exclude<keyof PeerStatus, keyof typeof shown>]-?: Check } = {
   v: (v) => v === 1,
   signs: isAbsentOr((v) => v === true),
+  safeDefaults: isAbsentOr((v) => v === true),
   instance: isText,
   address: isText,
   cluster: isText,

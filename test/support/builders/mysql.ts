@@ -113,6 +113,7 @@ export const peerStatus = (
   cluster: 'orders',
   incarnation: 'inc-1',
   digest: digest(members()),
+  safeDefaults: true,
   stableForMs: 60_000,
   record: 'read',
   acknowledged: 0,

@@ -21,6 +21,7 @@ export const fakeStatus = (
   cluster: 'orders',
   incarnation: 'first',
   digest: 'd1',
+  safeDefaults: true,
   stableForMs: 20_000,
   record: 'read',
   acknowledged: 0,

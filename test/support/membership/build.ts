@@ -64,6 +64,7 @@ export const status = (number: number, seen: MemberList, extra: Partial<PeerStat
   cluster: 'orders',
   incarnation: 'inc-1',
   digest: digest(seen),
+  safeDefaults: true,
   stableForMs: 20_000,
   record: 'read',
   acknowledged: 0,

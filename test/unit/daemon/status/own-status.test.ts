@@ -28,6 +28,7 @@ describe('the status of this host', () => {
   it('is who it is, whom it sees, and what its services publish', () => {
     expect(status()).toEqual({
       v: 1,
+      safeDefaults: true,
       instance: 'i-0a',
       address: '10.77.0.11',
       cluster: 'orders',

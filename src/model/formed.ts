@@ -1,0 +1,23 @@
+/**
+ * The few things that depend on when a cluster formed, because changing them would break applications or delete data. A cluster
+ * stores a number as `defaults` when it forms, and keeps it through upgrades and restores. Only this file knows what it means.
+ */
+
+/** What a cluster stores that forms now. */
+export const formedNow = { database: 8, pulsar: 3 } as const;
+
+export interface DatabaseFacts {
+  /** The servers' settings suit the machine. */
+  readonly isTuned: boolean;
+  /** The servers count what each statement costs. */
+  readonly countsStatements: boolean;
+  /** PostgreSQL's members keep some connections for each other. */
+  readonly reservesConnections: boolean;
+}
+
+/** `stored`: the number of a database cluster, or of a single server's data. The oldest have none. */
+export const databaseFactsOf = (stored = 0): DatabaseFacts => ({
+  isTuned: stored >= 6,
+  countsStatements: stored >= 7,
+  reservesConnections: stored >= 7,
+});
