@@ -30,7 +30,7 @@ variable "public_key" {
 variable "configuration" {
   type        = string
   default     = null
-  description = "A file such as agent.yaml, to store for all hosts in place of the one in user-data.yaml. An edit then replaces no host. The image must be of release 0.4.0 or later."
+  description = "A file such as agent.yaml, to store for all hosts in place of the one in user-data.yaml. An edit then replaces no host."
 }
 
 variable "configuration_store" {
@@ -84,19 +84,19 @@ variable "data_iops" {
 variable "root_gb" {
   type        = number
   default     = null
-  description = "The size of each host's root volume, in GiB. Without it, data_gb and 16 more. With less, backups are verified on the data volume: see docs/size.md. The image must then be of release 0.5.0 or later."
+  description = "The size of each host's root volume, in GiB. Without it, data_gb and 16 more. With less, backups are verified on the data volume: see docs/size.md."
 }
 
 variable "routers" {
   type        = bool
   default     = false
-  description = "Run a router on each host, behind the balancer. Set it unless the image is of release 0.2.0, which has none."
+  description = "Run a router on each host, behind the balancer. Without routers, the balancer sends clients to replicas for some seconds after a failover."
 }
 
 variable "pooler" {
   type        = bool
   default     = false
-  description = "For PostgreSQL with routers: run PgBouncer on each host, behind the balancer's port 6449. The image must be of release 0.5.0 or later."
+  description = "For PostgreSQL with routers: run PgBouncer on each host, behind the balancer's port 6449."
 }
 
 variable "source_network" {
@@ -114,7 +114,7 @@ variable "read_replicas" {
 variable "alert_topic" {
   type        = string
   default     = null
-  description = "The ARN of an SNS topic for the agents' notifications. An image of release 0.2.0 does not start with it."
+  description = "The ARN of an SNS topic for the agents' notifications."
 
   validation {
     condition     = var.alert_topic == null || can(regex("^arn:aws[a-z-]*:sns:[a-z0-9-]+:[0-9]{12}:[A-Za-z0-9_-]+([.]fifo)?$", var.alert_topic))
@@ -125,7 +125,7 @@ variable "alert_topic" {
 variable "cloudwatch" {
   type        = bool
   default     = false
-  description = "Send metrics to CloudWatch, and create alarms that notify alert_topic. It costs about 27 US dollars a month: see docs/cloudwatch.md. An image of release 0.4.0 or earlier does not start with it."
+  description = "Send metrics to CloudWatch, and create alarms that notify alert_topic. It costs about 27 US dollars a month: see docs/cloudwatch.md."
 }
 
 variable "backup_copy" {
@@ -152,5 +152,5 @@ variable "clone_from" {
     recovery = optional(bool)
   })
   default     = null
-  description = "For a new cluster: the bucket of another, or a copy of it, whose backups it begins from. sql names a file here. docs/terraform.md has the keys. The image must be of release 0.5.0 or later."
+  description = "For a new cluster: the bucket of another, or a copy of it, whose backups it begins from. sql names a file here. docs/terraform.md has the keys."
 }

@@ -1,4 +1,4 @@
-# MariaDB on Debian 13, for `failover: agents`: installed and off. Debian has all its packages, for amd64 and arm64.
+# MariaDB on Debian 13, without Orchestrator: installed and off. Debian has all its packages, for amd64 and arm64.
 image: mariadb
 tags: { server: mariadb-11.8, collation: none }
 packages:

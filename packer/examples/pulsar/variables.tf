@@ -24,7 +24,7 @@ variable "public_key" {
 variable "configuration" {
   type        = string
   default     = null
-  description = "A file such as secure.yaml, to store for all hosts in place of the one in user-data.yaml. An edit then replaces no host. The image must be of release 0.4.0 or later."
+  description = "A file such as secure.yaml, to store for all hosts in place of the one in user-data.yaml. An edit then replaces no host."
 }
 
 variable "configuration_store" {
@@ -83,7 +83,7 @@ variable "root_gb" {
 variable "cloudwatch" {
   type        = bool
   default     = false
-  description = "Send metrics to CloudWatch, and create alarms that notify alarm_topic. It costs about 25 US dollars a month: see docs/cloudwatch.md. An image of release 0.4.0 or earlier does not start with it."
+  description = "Send metrics to CloudWatch, and create alarms that notify alarm_topic. It costs about 25 US dollars a month: see docs/cloudwatch.md."
 }
 
 variable "alarm_topic" {
