@@ -11,6 +11,8 @@ export interface DatabaseFacts {
   readonly isTuned: boolean;
   /** The servers count what each statement costs. */
   readonly countsStatements: boolean;
+  /** It never ran without the backups' defaults: its schedule need not wait, and an empty repository that it begins keeps 14 days. */
+  readonly hadBackupDefaults: boolean;
   /** PostgreSQL's members keep some connections for each other. */
   readonly reservesConnections: boolean;
 }
@@ -19,5 +21,6 @@ export interface DatabaseFacts {
 export const databaseFactsOf = (stored = 0): DatabaseFacts => ({
   isTuned: stored >= 6,
   countsStatements: stored >= 7,
+  hadBackupDefaults: stored >= 8,
   reservesConnections: stored >= 7,
 });
