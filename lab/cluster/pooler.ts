@@ -24,7 +24,7 @@ services:
       protocol: postgresql
       bind: 0.0.0.0
       hold: 100s
-      pooler: { users: [shop], reset: true, authority: /etc/hostkeel/orders.pem }
+      pooler: { users: [shop], authority: /etc/hostkeel/orders.pem }
 `;
 
 /** For a cluster that has formed. Resolves when the user `shop` reaches the primary. */

@@ -1,5 +1,4 @@
 /** Sets the differences apart that the operator has accepted by name, and says what to do about the others. Pure. */
-import { type DatabaseDefault, hasDefault } from '../model/generations.ts';
 
 interface Named {
   readonly name: string;
@@ -16,29 +15,14 @@ export const bareName = (name: string): string =>
 export const isAccepted = ({ name }: Named, accepted: readonly string[] = []): boolean =>
   accepted.map(bareName).includes(bareName(name));
 
-/** By kind of difference: the default with which it holds up a cutover. */
-const strictWith: { readonly [kind: string]: DatabaseDefault } = {
-  variable: 'sourceVariables',
-  view: 'sourceObjects',
-  sequence: 'sourceObjects',
-  'left-behind': 'sourceObjects',
-};
-
-const holdsUp = (kind: string, generation: number): boolean => {
-  const needed = strictWith[kind];
-  return needed === undefined ? kind !== 'counter' : hasDefault(needed, generation);
-};
-
-/** `defaults`: the generation with which the standby was formed. */
 export const sortDifferences = <T extends Named & { readonly kind: string }>(
   all: readonly T[],
   accepted: readonly string[],
-  defaults = 0,
 ) => ({
   differences: [],
   ...Object.groupBy(all, (one) => {
     if (isAccepted(one, accepted)) return 'accepted';
-    return holdsUp(one.kind, defaults) ? 'differences' : 'warnings';
+    return one.kind === 'counter' ? 'warnings' : 'differences';
   }),
 });
 

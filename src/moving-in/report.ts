@@ -11,7 +11,6 @@ export interface Difference {
   readonly name: string;
   readonly kind:
     | 'rows'
-    | 'rounded'
     | 'missing'
     | 'extra'
     | 'unknown'
@@ -33,7 +32,7 @@ export interface Comparison {
   /** These stand in the way of a cutover. */
   readonly differences: readonly Difference[];
   readonly accepted?: readonly Difference[];
-  /** An AUTO_INCREMENT that is behind, and what the release that formed the standby did not compare. */
+  /** An AUTO_INCREMENT that is behind, and what the way back would leave behind. */
   readonly warnings?: readonly Difference[];
 }
 

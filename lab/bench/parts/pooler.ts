@@ -27,7 +27,7 @@ const own: Contender = {
   manager: agents,
   addClient: addPooler,
   addWithoutReset: (cluster) =>
-    addPooler(cluster, undefined, 2, poolerYaml.replace('reset: true', 'reset: false')),
+    addPooler(cluster, undefined, 2, poolerYaml.replace('pooler: { ', 'pooler: { reset: false, ')),
   through: throughPooler,
   switchover: agents.switchover,
 };

@@ -7,7 +7,7 @@ export interface Checksums {
   readonly columns: ReadonlyMap<string, string>;
 }
 
-export const differingColumns = (origin: Checksums, copy: Checksums): readonly string[] =>
+const differingColumns = (origin: Checksums, copy: Checksums): readonly string[] =>
   [...origin.columns].flatMap(([column, sum]) => (copy.columns.get(column) === sum ? [] : column));
 
 /** Undefined if the values are equal. */

@@ -3,10 +3,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import {
   checksumsOf,
   definitionDifferences,
-  differingColumns,
   valueDifference,
 } from '../../backup/mysql/table/compare.ts';
-import { type Column, columnsOf, readingStart, sqlName } from '../../backup/mysql/table/definition.ts';
+import { columnsOf, readingStart, sqlName } from '../../backup/mysql/table/definition.ts';
 import { counterOf, definitionOf } from '../../backup/mysql/table/exact-definition.ts';
 import { withSession } from '../../host/sql/mysql2.ts';
 import type { Session, SqlEndpoint } from '../../host/sql/port.ts';
@@ -68,22 +67,16 @@ const openSnapshots = async (pair: Pair, table: Table, source: Session, own: Ses
 type Finding = Omit<Difference, 'name'>;
 
 const compareRows = async (table: Table, source: Session, own: Session): Promise<Finding | undefined> => {
-  const sumsOf = (columns: readonly Column[]) =>
-    Promise.all([checksumsOf(source.ask, table, columns), checksumsOf(own.ask, table, columns)]);
   const columns = await columnsOf(own.ask, table);
-  const [theirs, ours] = await sumsOf(columns);
-  const because = valueDifference(theirs, ours);
-  if (because === undefined) return undefined;
-  if (theirs.rows !== ours.rows)
-    return { kind: 'rows', because: `${theirs.rows} rows on the source, ${ours.rows} here` };
-  const floats = columns.filter(({ type }) => type === 'float').map(({ column }) => column);
-  const asPrinted = columns.map((one) => (one.type === 'float' ? { ...one, type: 'char' } : one));
-  const isRounded =
-    differingColumns(theirs, ours).every((column) => floats.includes(column)) &&
-    valueDifference(...(await sumsOf(asPrinted))) === undefined;
-  return isRounded
-    ? { kind: 'rounded', because: `${because} beyond the six digits that the dump of release 0.3.0 kept` }
-    : { kind: 'rows', because };
+  const [theirs, ours] = await Promise.all([
+    checksumsOf(source.ask, table, columns),
+    checksumsOf(own.ask, table, columns),
+  ]);
+  const because =
+    theirs.rows === ours.rows
+      ? valueDifference(theirs, ours)
+      : `${theirs.rows} rows on the source, ${ours.rows} here`;
+  return because === undefined ? undefined : { kind: 'rows', because };
 };
 
 const compareTable = async (

@@ -35,10 +35,9 @@ const judged = (
   found: Comparison,
   { accepts }: CutoverOptions,
   { source }: Sides,
-  { origin }: ServerState,
 ): Comparison => ({
   ...found,
-  ...sortDifferences(found.differences, [...accepts, ...(source.accept ?? [])], origin?.defaults),
+  ...sortDifferences(found.differences, [...accepts, ...(source.accept ?? [])]),
 });
 
 /** A hostkeel cluster follows its successor, so its consumers go on. */
@@ -53,7 +52,7 @@ const check: Job = async (options, sides, own) => {
   const compared = await compare(pair, options.doing);
   const found = { ...compared, differences: [...compared.differences, ...(await stockOf(pair, own))] };
   await saveComparison(options, found);
-  return { result: 'done', comparison: judged(found, options, sides, own) };
+  return { result: 'done', comparison: judged(found, options, sides) };
 };
 
 /** What is quick to read is read anew: a setting that was added needs no second reading of all tables, and a new consumer is seen. */
@@ -90,7 +89,7 @@ const fromLiveSource: Job = async (options, sides, own) => {
   const found = await lastComparison(options, sides, own, source);
   const plain = standby.ownAccounts && source !== undefined ? await askPlainSource(sides, source) : undefined;
   const { writers = [], version = '', isAurora = false } = plain ?? {};
-  const comparison = found && judged(found, options, sides, own);
+  const comparison = found && judged(found, options, sides);
   const about = { comparison, ...(writers.length > 0 && { privilegedWriters: writers }) };
   const unequal = options.skipsCheck ? [] : comparisonObjections(comparison);
   const waitMs = unequal.length > 0 ? 0 : options.waitMs;
@@ -132,7 +131,7 @@ const toStandby: Job = async ({ goes, overview }, sides, own) => {
   const reasons = [
     ...stallObjections(own),
     ...(await untilSuccessorReady(sides, own.executed)),
-    // An older agent would make its server writable after a failover, and so would Orchestrator.
+    // An agent without the option would make its server writable after a failover, and so would Orchestrator.
     ...(overview.withoutSource ?? ['this host']).map((name) => ({
       because: `the agent of ${name} does not report the option source`,
       remedy: `set it there, and run ${reloadAgent}`,

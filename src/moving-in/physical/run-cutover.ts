@@ -105,7 +105,7 @@ const toStandby: Job = async (options, sides, own) => {
     const found = successorObjections(own, await sides.survey(isTelling));
     return found.length === 0 || isLast ? found : again;
   });
-  // An older agent would promote its server after a failover.
+  // An agent without the option would promote its server after a failover.
   const reasons = [
     ...unready,
     ...(overview.withoutSource ?? ['this host']).map((name) => ({

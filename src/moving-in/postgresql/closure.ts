@@ -26,7 +26,7 @@ const closureSchema = z.object({
   /** The other side's name. */
   follows: z.string(),
   access: z.array(accessSchema).readonly(),
-  /** Its preflight has taken stock of the whole source. A standby that release 0.4.0 has begun is only warned of what that finds. */
+  /** Written for agents of 0.6.0, which without it let a cutover leave things behind. */
   tookStock: z.literal(true).optional(),
 });
 

@@ -36,11 +36,11 @@ PGOPTIONS= "$1/pg_dump" -w --format=custom --schema-only --no-subscriptions --lo
   "$1/pg_restore" -w --single-transaction --no-tablespaces --dbname="$3"`;
 
 /** Returns a snapshot whose schema has no code that nobody has accepted. It lasts until the session's transaction ends. */
-const trustedSnapshot = async (move: Move, { database, from }: Pair, closure: Closure): Promise<string> => {
+const trustedSnapshot = async (move: Move, { database, from }: Pair): Promise<string> => {
   const snapshot = await from.value<string>(
     'BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SELECT pg_export_snapshot()',
   );
-  const [code] = closure.tookStock ? unaccepted(move, await ownersCode(from, database)) : [];
+  const [code] = unaccepted(move, await ownersCode(from, database));
   if (code !== undefined) throw new OperatorError('refused', code.because, code.remedy);
   return snapshot ?? '';
 };
@@ -110,7 +110,7 @@ export const fill = async (
   // All schemas come first: while one fails, no slot keeps WAL on the source.
   await eachDatabase(async (pair) => {
     move.doing(`it copies the schema of ${pair.database}`);
-    if (await isBlank(pair.to)) await copySchema(move, pair, await trustedSnapshot(move, pair, closure));
+    if (await isBlank(pair.to)) await copySchema(move, pair, await trustedSnapshot(move, pair));
   });
   await eachDatabase(async ({ database, from, to }) => {
     move.doing(`it creates a slot in ${database}, once the source's open transactions have ended`);

@@ -25,9 +25,9 @@ import { endHandOver, findDirection, lock } from './upkeep.ts';
 
 export type Outcome = Omit<CutoverReport, 'schema' | 'action'>;
 
-/** What `--check` leaves for a later cutover. Release 0.4.0 has noted no columns. */
+/** What `--check` leaves for a later cutover. */
 export interface ComparedRows extends Comparison {
-  readonly columns?: ColumnDigests;
+  readonly columns: ColumnDigests;
 }
 
 const unready = (found: Survey): readonly Objection[] => [
@@ -84,17 +84,16 @@ const currentDifferences = async (move: Move, own: PostgresSession, found: Surve
     ...ofTables,
     ...(await onServer(move, move.source, (source) => settingDifferences(source, own))),
     ...(await passwordDifferences(move, own)),
+    ...stock,
   ];
-  return (await readClosure(own))?.tookStock
-    ? { differences: [...differences, ...stock], warnings: [] }
-    : { differences, warnings: stock };
+  return { differences, warnings: [] };
 };
 
 const judged = ({ accepted }: Move, rows: Comparison, current: Current): Comparison => {
   const warnings = current.warnings.filter((one) => !isAccepted(one, accepted));
   return {
     ...rows,
-    ...sortDifferences([...current.differences, ...rows.differences], accepted, Number.POSITIVE_INFINITY),
+    ...sortDifferences([...current.differences, ...rows.differences], accepted),
     ...(warnings.length > 0 && { warnings }),
   };
 };
@@ -145,7 +144,8 @@ const attempt = async (handOver: HandOver, own: PostgresSession, request: Reques
   const { move, pairs } = handOver;
   const stamps = await stampsOf(pairs);
   const found = await settledSurvey(move, own);
-  const { columns, ...rows }: ComparedRows = request.rows ?? {
+  const { columns, ...rows } = request.rows ?? {
+    columns: undefined,
     at: new Date().toISOString(),
     tables: 0,
     differences: [],

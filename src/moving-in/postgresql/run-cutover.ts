@@ -6,7 +6,7 @@ import { type CutoverOptions, requirePrimary } from '../options.ts';
 import type { CutoverReport } from '../report.ts';
 import { detach } from './detach.ts';
 import { type Standing, standingOf } from './follow.ts';
-import { check, cutOver, giveUpSource, type Outcome } from './jobs.ts';
+import { type ComparedRows, check, cutOver, giveUpSource, type Outcome } from './jobs.ts';
 import { openMove, reachSource } from './open.ts';
 import { preflight } from './preflight.ts';
 import { type Move, onServer } from './side.ts';
@@ -77,11 +77,12 @@ const run = async (options: CutoverOptions, moves: Moves, own: PostgresSession):
       ? refusal('the source answers', 'run agent cutover without --source-gone')
       : giveUpSource(moves[0], own, goes, overview.source?.seenAt);
   const move = await reachSource(moves);
-  if (action !== 'check')
-    return cutOver(move, own, action === 'cutover' ? 'own' : 'source', {
-      ...options,
-      rows: await savedComparison(options),
-    });
+  if (action !== 'check') {
+    const saved: Partial<ComparedRows> | undefined = await savedComparison(options);
+    // Without its columns, nobody can tell whether a comparison still holds.
+    const rows = saved?.columns && (saved as ComparedRows);
+    return cutOver(move, own, action === 'cutover' ? 'own' : 'source', { ...options, rows });
+  }
   const { rows, ...outcome } = await check(move, own);
   if (rows !== undefined) await saveComparison(options, rows);
   return outcome;

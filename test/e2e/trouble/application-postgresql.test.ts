@@ -34,7 +34,7 @@ services:
     options:
       group: orders
       protocol: postgresql
-      pooler: { users: [shop], reset: true, authority: /etc/hostkeel/orders.pem }
+      pooler: { users: [shop], authority: /etc/hostkeel/orders.pem }
 `;
 
 let cluster: Cluster;

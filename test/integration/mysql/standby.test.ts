@@ -197,7 +197,7 @@ it('cannot cut over once it is fenced, and follows again afterwards', async () =
 it('finds rounded and changed values under load, and nothing else', async () => {
   expect(await differences()).toEqual([]);
   await host.query('SET STATEMENT sql_log_bin = 0 FOR UPDATE shop.floats SET f = 1.23457');
-  expect(await differences()).toMatchObject([{ name: '`shop`.`floats`', kind: 'rounded' }]);
+  expect(await differences()).toMatchObject([{ name: '`shop`.`floats`', kind: 'rows' }]);
   await plain.query([
     'UPDATE shop.floats SET f = 2',
     'SET sql_log_bin = 0',

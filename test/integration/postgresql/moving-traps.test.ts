@@ -176,7 +176,7 @@ describe('from PostgreSQL 18 to 18', { timeout: 240_000 }, () => {
     await source.sql('DROP EXTENSION jobs');
   });
 
-  it('stops a cutover for what has appeared since, and only warns a standby of release 0.4.0', async () => {
+  it('stops a cutover for what has appeared since, also in a move that release 0.4.0 has begun', async () => {
     await source.sql(
       "SELECT pg_create_logical_replication_slot('late', 'pgoutput'); CREATE PUBLICATION feed",
     );
@@ -188,7 +188,7 @@ describe('from PostgreSQL 18 to 18', { timeout: 240_000 }, () => {
       `${writing} COMMENT ON ROLE hostkeel_closed IS '${closure.replace(',"tookStock":true', '')}'`,
     );
     const older = (await run(check)).comparison;
-    expect([older?.differences, older?.warnings?.map(({ name }) => name)]).toEqual([[], names]);
+    expect(older?.differences.map(({ name }) => name)).toEqual(names);
     await source.sql("SELECT pg_drop_replication_slot('late'); DROP PUBLICATION feed");
   });
 

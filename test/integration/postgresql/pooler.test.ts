@@ -36,7 +36,7 @@ const startAll = async (more: object = {}) => {
     server_port: 5432,
     hold: '100s',
     standby: { group: two.state.group },
-    pooler: { users: ['app', 'jobs'], session_users: ['jobs'], reset: true, tls: 'off', ...more },
+    pooler: { users: ['app', 'jobs'], session_users: ['jobs'], tls: 'off', ...more },
   });
   router.list([two], 'members.standby');
   const place = await pgbouncer.start(
@@ -157,8 +157,8 @@ it.for([
 });
 
 it.for([
-  [true, 'unnamed prepared statement does not exist'],
-  [undefined, 'DELETE 1'],
+  [undefined, 'unnamed prepared statement does not exist'],
+  [false, 'DELETE 1'],
 ] as const)("with reset: %s, a client that binds after another's parse gets: %s", async ([reset, answer]) => {
   const { connect } = await startAll({ pool_size: 1, reset });
   const reader = await connect();

@@ -14,7 +14,7 @@ const dropIn = '/etc/hostkeel/conf.d/pooler.yaml';
 /** A replica's host gets a pooler, through which the declared user reaches the primary. It leaves the host as it was, but for the package. */
 export const poolsTheDeclaredUser = async (): Promise<void> => {
   const [primary, host] = await roles();
-  await host.writeFile(dropIn, 'services: { router: { options: { pooler: { reset: true } } } }\n');
+  await host.writeFile(dropIn, 'services: { router: { options: { pooler: {} } } }\n');
   expect(await succeeds(host, 'config', 'validate')).toContain('cannot carry prepared statements');
   const debs = await packageFiles(await postgresql15Packages(), ['pgbouncer']);
   for (const deb of debs) await copyFile(deb, join(host.root, 'srv', basename(deb)));

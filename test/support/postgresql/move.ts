@@ -122,7 +122,7 @@ export const jobsOf = (current: () => Move) => {
   const untilFollowing = () => expect.poll(problems, { timeout: 60_000, interval: 300 }).toEqual([]);
   const differences = async (more: Partial<Move> = {}) =>
     (await run(check, more)).comparison?.differences.map(({ name, because }) => `${name}: ${because}`);
-  const rows = { at: '', tables: 0, differences: [] };
+  const rows = { at: '', tables: 0, differences: [], columns: {} };
   const handTo = (target: 'own' | 'source', more: Partial<Move> = {}) =>
     run(
       (one, session) => cutOver(one, session, target, { goes: true, waitMs: 0, rows, skipsCheck: false }),

@@ -44,22 +44,16 @@ it('finds the accounts that write past read_only, also through the role of a rol
   expect(privilegedWriters(accounts)).toEqual(['`admin`@`%`']);
 });
 
-it('lets a variable hold up only a new standby, and a table any', () => {
+it('lets every difference hold up a cutover, but a counter and what is accepted', () => {
+  const found = ['rows', 'variable', 'view', 'sequence', 'left-behind'].map((kind) => ({ name: kind, kind }));
+  const counter = { name: '`shop`.`t`', kind: 'counter' };
   const variable = { name: 'sql_mode', kind: 'variable' };
-  const table = { name: '`shop`.`t`', kind: 'rows' };
-  expect(sortDifferences([variable, table], [], 4)).toEqual({ differences: [variable, table] });
-  expect(sortDifferences([variable, table], [], 3)).toEqual({ differences: [table], warnings: [variable] });
-  expect(sortDifferences([variable], ['sql_mode'], 4)).toEqual({ differences: [], accepted: [variable] });
+  expect(sortDifferences([...found, counter, variable], ['sql_mode'])).toEqual({
+    differences: found,
+    warnings: [counter],
+    accepted: [variable],
+  });
 });
-
-it.for(['view', 'sequence', 'left-behind'])(
-  'only warns a standby of 0.4.0 of a difference of kind %s',
-  (kind) => {
-    const found = [{ name: 'a', kind }];
-    expect(sortDifferences(found, [], 6)).toEqual({ differences: [], warnings: found });
-    expect(sortDifferences(found, [], 7)).toEqual({ differences: found });
-  },
-);
 
 it.each([
   ['8.0.39', false, ["rds_set_external_master_with_auto_position('h', 3306, 'u', 'PASSWORD', 1, 0)"]],

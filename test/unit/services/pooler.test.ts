@@ -65,7 +65,7 @@ it("has a member's main and declared users, but none that is locked or whose pas
 });
 
 it.for([
-  [{}, ['set pooler.reset: true']],
+  [{}, []],
   [{ reset: false }, []],
   [{ reset: true, tls: 'on' }, ['set pooler.tls: require']],
   [{ reset: true, tls: 'on', users: ['shop'] }, []],

@@ -63,4 +63,4 @@ export const checksumsOf = async (
   };
 };
 
-export { differingColumns, valueDifference } from '../../runner/checksums.ts';
+export { valueDifference } from '../../runner/checksums.ts';

@@ -21,9 +21,9 @@ export const poolerSchema = z.strictObject({
     ),
   reset: z
     .boolean()
-    .optional()
+    .default(true)
     .describe(
-      "true: a server connection is cleared after each transaction, so that no client meets another's statements, settings, tables or locks; absent: false, with a warning",
+      "a server connection is cleared after each transaction, so that no client meets another's statements, settings, tables or locks",
     ),
   session_users: z
     .array(z.string().regex(/^[\w.-]+$/, 'a name of letters, digits, "_", "." and "-"'))

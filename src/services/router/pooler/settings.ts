@@ -1,6 +1,5 @@
 /** A pooler's users and TLS. On a member, what the option leaves out is as the database has it. Pure. */
 import { isLoopback } from '../../../config/values.ts';
-import { docPage } from '../../../model/remedies.ts';
 import { replicatedIn } from '../../../model/replicated.ts';
 import { type Credential, type SecretBundle, secretMatches } from '../../../model/secret.ts';
 import type { Objection } from '../../../model/switchover.ts';
@@ -101,11 +100,6 @@ export const poolerRisks = (input: Pooled): readonly Objection[] => {
       ? usersOf(database.options).find(({ name, require_tls }) => require_tls && users.includes(name))
       : undefined;
   return [
-    input.pooler.reset === undefined && {
-      because:
-        "the pooler hands a server connection on as it is, so a client may run another's statement, or get its settings",
-      remedy: `set pooler.reset: true, after you have read ${docPage('postgresql/pooler')}`,
-    },
     inClear !== undefined && {
       because: `the option require_tls of ${inClear.name} ends at the pooler, which admits it without TLS`,
       remedy: 'set pooler.tls: require',
