@@ -24,3 +24,21 @@ export const databaseFactsOf = (stored = 0): DatabaseFacts => ({
   hadBackupDefaults: stored >= 8,
   reservesConnections: stored >= 7,
 });
+
+/** Who may take the instance's role without `instance_metadata`. A keyring or a cron job may need it, unknown to the agent. */
+export interface MetadataFacts {
+  /** Also Orchestrator. */
+  readonly mysqlHasRole: boolean;
+  readonly postgresqlHasRole: boolean;
+  /** Local logins, and pgBackRest. */
+  readonly usersHaveRole: boolean;
+}
+
+export const metadataFactsOf = (stored = 0, isAdopted = false): MetadataFacts => ({
+  mysqlHasRole: stored < (isAdopted ? 8 : 3),
+  postgresqlHasRole: stored < 4,
+  usersHaveRole: stored < 8,
+});
+
+/** The same for the local logins on Pulsar's members. */
+export const pulsarUsersHaveRole = (stored = 0): boolean => stored < 3;

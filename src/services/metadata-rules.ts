@@ -2,10 +2,11 @@
 
 import { rewoundNote } from '../cluster/reports/rewind.ts';
 import type { ProfileInput } from '../engine/profile/profile.ts';
-import { clusterHasDefault, isSecureByDefault } from '../failover/lossless/origin.ts';
+import { originOf } from '../failover/lossless/origin.ts';
 import { onceEach } from '../lib/once-each.ts';
 import type { AgentConfig } from '../model/config.ts';
 import type { Facts } from '../model/facts.ts';
+import { formedNow, type MetadataFacts, metadataFactsOf } from '../model/formed.ts';
 import { unitNameOf } from '../model/program.ts';
 import { lastKnown } from '../model/reading.ts';
 import type { MetadataRules } from './common/instance-metadata.ts';
@@ -32,15 +33,31 @@ const mysqlOptionsIn = onceEach((config: AgentConfig) => {
 const asksForTls = (option: unknown): boolean =>
   (tlsSettingsOf(tlsOption.safeParse(option).data).mode ?? 'off') !== 'off';
 
-const isHardened = ({ config }: ProfileInput<unknown>, { roles, state }: Facts): boolean | undefined => {
-  const { options } = mysqlOptionsIn(config);
+/** Undefined while unknown. `bringsData`: the cluster is to adopt or restore data, whose origin only the first claim tells. */
+const formedAs = ({ roles, state }: Facts, bringsData: boolean): MetadataFacts | undefined => {
   const record = lastKnown(roles)?.value;
-  if (options === undefined) return false;
-  const bringsData = options.adopt || (options.clone ?? options.backup?.begin) !== undefined;
+  if (record === undefined) return undefined;
+  const origin = originOf(record);
+  if (record.writers.length > 0) return metadataFactsOf(origin?.defaults, origin?.adopted);
   // After a rewind the record is empty, although the cluster is not new.
-  const isRewinding = record?.writers.length === 0 && rewoundNote().whole(state) !== undefined;
-  if (asksForTls(options.tls)) return true;
-  return record === undefined || isRewinding ? undefined : isSecureByDefault(record, bringsData);
+  const isRewinding = rewoundNote().whole(state) !== undefined;
+  return bringsData || isRewinding ? undefined : metadataFactsOf(formedNow.database);
+};
+
+const mysqlFormedAs = ({ config }: ProfileInput<unknown>, facts: Facts): MetadataFacts | undefined => {
+  const { options } = mysqlOptionsIn(config);
+  return formedAs(facts, options?.adopt === true || (options?.clone ?? options?.backup?.begin) !== undefined);
+};
+
+const postgresqlFormedAs = ({ options }: ProfileInput<PostgresqlOptions>, facts: Facts) =>
+  options.replication === true
+    ? formedAs(facts, (options.clone ?? options.backup?.begin) !== undefined)
+    : undefined;
+
+const isHardened = (input: ProfileInput<unknown>, facts: Facts): boolean | undefined => {
+  if (asksForTls(mysqlOptionsIn(input.config).options?.tls)) return true;
+  const formed = mysqlFormedAs(input, facts);
+  return formed && !formed.mysqlHasRole;
 };
 
 /** The first setting whose `name=value` matches. */
@@ -63,12 +80,12 @@ export const router: MetadataRules<unknown, object> = { unit: ({ service }) => u
 export const postgresql: MetadataRules<PostgresqlOptions, object> = {
   unit: ({ service }) => unitNameOf(service),
   helpers: (input) => [memberPlacesOf(input).fillUnit],
-  denies: ({ service, config, options }, { secrets, roles }, isNew) =>
-    backupKeys(options.backup).length > 0 && lastKnown(secrets) === undefined
+  denies: (input, facts, isNew) =>
+    backupKeys(input.options.backup).length > 0 && lastKnown(facts.secrets) === undefined
       ? undefined
       : isNew ||
-        (options.replication === true && clusterHasDefault(lastKnown(roles)?.value, 'deniedMetadata')) ||
-        asksForTls(config.services[service]?.options['tls']),
+        postgresqlFormedAs(input, facts)?.postgresqlHasRole === false ||
+        asksForTls(input.config.services[input.service]?.options['tls']),
   feature: ({ options }, { secrets }) => {
     const credentials = lastKnown(secrets)?.value.credentials;
     return credentials && backupKeys(options.backup).some((key) => credentials[key] === undefined)
