@@ -3,7 +3,6 @@
 import type { Snapshot } from '../../engine/cycle/snapshot.ts';
 import type { DrillReport } from '../../failover/drill/report.ts';
 import { epochsReport } from '../../failover/history/epochs.ts';
-import { isSecureByDefault } from '../../failover/lossless/origin.ts';
 import type { PromotionReport } from '../../failover/promotion/report.ts';
 import type { SwitchoverReport } from '../../failover/switchover/report.ts';
 import { isFields, parseJson } from '../../lib/json.ts';
@@ -11,7 +10,6 @@ import { arbiterActions, type Unblocked, type UnblockRequest } from '../../model
 import type { RemovalRequest } from '../../model/footprint.ts';
 import type { Outcome, Plan } from '../../model/plan.ts';
 import type { PromotionRequest } from '../../model/promotion.ts';
-import { lastKnown } from '../../model/reading.ts';
 import type { Selection } from '../../model/selection.ts';
 import type { DrainRecord, PauseRecord } from '../../model/state.ts';
 import type { ClusterPauseReport } from '../../status/reports/cluster-pause.ts';
@@ -26,7 +24,7 @@ import { copyKeyRoute } from './copy-key.ts';
 import { type PageParts, pageRoutes } from './page.ts';
 import { peerRoutes } from './peer-routes.ts';
 import { localStatusRoute } from './peer-status.ts';
-import { withRebindingProtection } from './rebinding.ts';
+import { onlyAtOwnNames } from './rebinding.ts';
 import { type Answer, controlAnswer, json, type RouteRequest, type Routes } from './server.ts';
 import type { View } from './view-port.ts';
 
@@ -164,23 +162,14 @@ const reportRoutes = (view: View): Routes['get'] => ({
   '/explain': () => detailed(view, explainReport),
 });
 
-/** Elsewhere, users may read the reports in a browser under a host name, as older releases allowed. Only a claim has an origin. */
-const isKnownAsNew = (view: View): boolean => {
-  const roles = view.snapshot()?.facts.roles;
-  const record = roles && lastKnown(roles)?.value;
-  return record !== undefined && record.writers.length > 0 && isSecureByDefault(record);
-};
-
 export const localRoutes = (view: View, page?: PageParts): Routes => ({
-  get: {
+  get: onlyAtOwnNames({
     ...peerRoutes(view).get,
-    ...withRebindingProtection({
-      ...pageRoutes(view, page),
-      '/overview': async () => json(200, await view.overview()),
-    }),
-    ...withRebindingProtection(reportRoutes(view), () => isKnownAsNew(view)),
+    ...pageRoutes(view, page),
+    ...reportRoutes(view),
+    '/overview': async () => json(200, await view.overview()),
     '/metrics': () => ({ status: 200, type: 'text/plain; version=0.0.4', body: metricsText(view.metrics()) }),
-  },
+  }),
 });
 
 /** Timeout for all readings of one plan, ms. */

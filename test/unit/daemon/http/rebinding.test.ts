@@ -1,49 +1,40 @@
 /** Who is answered on loopback, by the name that they ask for. */
+import { hostname } from 'node:os';
 import { expect, it } from 'vitest';
+import { peerRoutes } from '../../../../src/daemon/http/peer-routes.ts';
+import { isBrowser, onlyAtOwnNames } from '../../../../src/daemon/http/rebinding.ts';
 import { localRoutes } from '../../../../src/daemon/http/routes.ts';
-import { known } from '../../../../src/model/reading.ts';
-import { snapshotOf } from '../../../support/builders/daemon.ts';
-import * as by from '../../../support/builders/mysql.ts';
 import { callRoute, viewSample } from '../../../support/builders/view.ts';
 
 const routes = localRoutes(viewSample());
-const browser = { 'user-agent': 'Mozilla/5.0', 'accept-language': 'en' };
-const statusOf = async (path: string, headers: Record<string, string>): Promise<number> =>
-  (await callRoute(routes, path, '', headers)).status;
 
-it.each(['127.0.0.1:8700', '127.0.0.1', 'localhost:18700', 'LOCALHOST', '[::1]:9000', '192.168.64.2:8700'])(
-  'answers a browser at %s, whatever port is forwarded',
-  async (host) => {
-    expect(await statusOf('/overview', { ...browser, host })).toBe(200);
-  },
-);
-
-it.each(['site.test:8700', 'localhost.site.test', '127.0.0.1.site.test:8700', 'site.test:localhost', ''])(
-  'refuses a browser at "%s" on the page and its data, also one that names itself otherwise',
-  async (host) => {
-    for (const path of ['/', '/page.json', '/overview']) {
-      expect(await statusOf(path, { ...browser, host })).toBe(403);
-      expect(await statusOf(path, { 'user-agent': 'curl', 'accept-language': '', host })).toBe(403);
-    }
-  },
-);
-
-it('answers a program at any name', async () => {
-  expect(await statusOf('/overview', { 'user-agent': 'curl/8.5.0', host: 'orders-1:8700' })).toBe(200);
+it.each([
+  ...['127.0.0.1:8700', '127.0.0.1', 'localhost:18700', 'LOCALHOST.', '[::1]:9000', '192.168.64.2:8700'],
+  ...['orders-1:8700', 'ip-10-0-1-5.eu-west-1.compute.internal:8700', hostname(), ''],
+])('answers at "%s", whatever port is forwarded', async (host) => {
+  expect((await callRoute(routes, '/metrics', '', { host })).status).toBe(200);
 });
 
-it.each(['/status', '/explain', '/peers', '/epochs', '/peer', '/metrics'])(
-  'answers a browser at a host name on %s in an older cluster, and in a new one only on /metrics',
-  async (path) => {
-    const statusIn = async (...origins: number[]): Promise<number> => {
-      const writers = origins.map((defaults) =>
-        by.writerEntry(1, 'i-1', { origin: { defaults, adopted: false } }),
-      );
-      const facts = by.facts('i-1', { roles: known(by.record({ writers }), by.now) });
-      const view = viewSample({ snapshot: () => ({ ...snapshotOf(), facts }) });
-      return (await callRoute(localRoutes(view), path, '', { ...browser, host: 'orders-1:8700' })).status;
-    };
-    expect(await statusIn()).toBe(200);
-    expect([await statusIn(2), await statusIn(3)]).toEqual([200, path === '/metrics' ? 200 : 403]);
-  },
-);
+it.each([
+  'site.test:8700',
+  'site.test.',
+  'localhost.site.test',
+  '127.0.0.1.site.test:8700',
+  'a.internal.site.test',
+  'site.test:localhost',
+  `${hostname()}.site.test`,
+])('answers on no route at "%s", and names the remedy', async (host) => {
+  for (const path of Object.keys(routes.get))
+    expect(await callRoute(routes, path, '', { host }), path).toEqual({
+      status: 403,
+      body: expect.stringContaining('Remedy: ask at localhost'),
+    });
+});
+
+it("answers a load balancer's check at any name, but no browser", async () => {
+  const get = onlyAtOwnNames(peerRoutes(viewSample()).get, isBrowser);
+  const statusOf = async (more: object) =>
+    (await callRoute({ get }, '/health', '', { host: 'orders.site.test', ...more })).status;
+  expect(await statusOf({ 'user-agent': 'ELB-HealthChecker/2.0' })).toBe(200);
+  expect(await statusOf({ 'user-agent': 'curl', 'accept-language': '' })).toBe(403);
+});
