@@ -80,7 +80,7 @@ export interface Ballot {
   readonly lost?: number;
   /** It has seen no writable primary since it started. */
   readonly noPrimarySeen?: true;
-  /** The highest epoch whose announcement it has made, or may have heard. Absent: an older agent. */
+  /** The highest epoch whose announcement it has made, or may have heard. */
   readonly announced?: number;
   readonly orders?: ArbiterOrders;
 }

@@ -35,11 +35,6 @@ export const databaseDefaults = {
     gives: 'The servers offer TLS. A server whose data was adopted does not get this default.',
     otherwise: '`tls: on`',
   },
-  signedRequests: {
-    since: 3,
-    gives:
-      'Agents refuse unsigned requests from the start. In an older cluster they do once all members sign.',
-  },
   sourceVariables: {
     since: 4,
     gives: "MySQL and MariaDB: a variable that differs from the source's holds up a cutover.",

@@ -123,7 +123,7 @@ export const newsId = ({ run, number }: Pick<News, 'run' | 'number'>): string =>
 
 export interface PeerStatus {
   readonly v: 1;
-  /** The agent signs its requests, and encrypts its answers to signed ones. Absent: an older agent. */
+  /** Always sent, because its absence asks a peer to accept unsigned requests. This agent accepts none. */
   readonly signs?: true;
   /** The agent gives every cluster the same defaults. One without this field has to be upgraded before its cluster changes over. */
   readonly safeDefaults?: true;

@@ -18,7 +18,6 @@ import { type Exit, OperatorError } from '../../model/errors.ts';
 import type { Outcome } from '../../model/plan.ts';
 import type { Selection } from '../../model/selection.ts';
 import type { AgentState } from '../../model/state.ts';
-import { createPeers } from '../../providers/peers/index.ts';
 import { leftBehind } from '../../status/overview/leftovers.ts';
 import { differenceOf, fileList } from '../../status/reports/on-disk.ts';
 import { outcomeExit, outcomeReport } from '../../status/reports/outcome.ts';
@@ -138,7 +137,6 @@ const runCycles = async (ctx: CommandContext, until: number): Promise<Exit> => {
     agent,
     service: adapters,
     keyOf: peerKeyOf,
-    peers: (config) => createPeers(config, adapters),
     proofs,
   });
   const isAlone = agent.config.cluster.provider === 'alone';

@@ -45,7 +45,6 @@ export const jobRoutes = (view: OwnView, spool: Omit<Spool, 'access'>): Routes['
 const refusals: { readonly [status: number]: string } = {
   200: 'its answer is encrypted with another key',
   403: 'its agent has another key, or does not know this host as a member',
-  404: 'its agent is of a release that takes no commands from members',
   503: 'its agent is starting, or busy',
 };
 

@@ -17,9 +17,6 @@ export interface PeerKey extends CopyKey {
   verify(query: URLSearchParams, header: string): VerifiedRequest | undefined;
   signRequest(request: PeerRequest): string;
   openAnswer(sealed: string, request: PeerRequest): string | undefined;
-  /** For older agents, like `isWake`. */
-  sign(body: string, nonce: string): string;
-  isWake(nonce: string, signature: string): boolean;
 }
 
 /** What an agent knows of its own host. `agent once` provides it too. */
@@ -53,12 +50,6 @@ export interface OwnView {
     /** Waits for news after that id. Returns for how many ms. */
     after(id: string, from: string): Promise<number>;
     latest(heldMs: number): News;
-  };
-  /** Absent: no unsigned request to `/peer` is answered. */
-  readonly olderAgents?: {
-    update(): void;
-    mayAskFrom(address: string): Promise<boolean>;
-    answersAnybody?(): boolean;
   };
   /** Undefined until the key has been read. */
   peerKey(): PeerKey | undefined;

@@ -1,6 +1,6 @@
 /**
- * Builds the health summary that peers show in their overview. It has only names, because older agents get it
- * unencrypted. The reasons are kept apart.
+ * Builds the health summary that peers show in their overview. It has only names, because every local user can
+ * read it. The reasons are kept apart.
  */
 
 import { serviceReport } from '../../cluster/reports/service.ts';

@@ -29,7 +29,7 @@ const knowsRecord = (
 /** For how many epochs the effects are sent to peers. Each answer carries them. */
 const publishedEpochs = 2;
 
-/** For each host's failover timeline. An action's output is left out, because answers to older agents are not encrypted. */
+/** For each host's failover timeline. An action's output is left out, because every local user can read the status. */
 const effectsOf = ({ effects }: AgentState, incarnation: string): Pick<PeerStatus, 'effects'> => {
   if (effects?.incarnation !== incarnation) return {};
   const newest = Object.entries(effects.epochs)

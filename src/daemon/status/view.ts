@@ -26,7 +26,6 @@ import type { VolumeWatch } from '../volumes/watch.ts';
 import { ArbiterProbe, aboutOf, RestartProbe, reasonsOf } from './health-summary.ts';
 import { appliedKeys } from './keys.ts';
 import { daemonSamples, imageAgeSamples, imageSamples, roleSamples } from './metrics.ts';
-import { OlderAgents, type OlderAgentsDeps } from './older-agents.ts';
 import { ServingCache } from './serving.ts';
 
 export interface ViewDeps {
@@ -39,7 +38,6 @@ export interface ViewDeps {
   /** Undefined if the secret has no peer key. */
   readonly keyOf: (bundle: SecretBundle) => PeerKey | undefined;
   readonly proofs: RenewalsGranted;
-  readonly peers: OlderAgentsDeps['peers'];
   readonly news?: Pick<OwnNews, 'after' | 'latest'>;
   readonly roleLoop?: Pick<RoleLoop, 'isActive' | 'busySince'>;
   readonly state?: Pick<StateHolder, 'now'>;
@@ -186,7 +184,6 @@ export const viewOf = (deps: ViewDeps): OwnView => {
     },
     probeProcesses: async () => void (await Promise.all([arbiter.read(), starts.read()])),
     reasons: () => ({ ...reasonsOf(deps.board), configuration: deps.configured?.details }),
-    olderAgents: new OlderAgents(deps),
     peerKey: () => keyFor(deps),
     ...newsOf(deps),
     wake: (because) => {

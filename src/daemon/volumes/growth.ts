@@ -37,7 +37,7 @@ const retryMs = 60_000;
 const callMs = 20_000;
 const extendMs = 15 * 60_000;
 
-/** Older agents get the status unencrypted, and a denial names the account and the role. The log has it all. */
+/** Every local user can read the status, and a denial names the account and the role. The log has it all. */
 const obstacleOf = (error: unknown): NonNullable<VolumeStatus['obstacle']> => ({
   because: error instanceof ProviderError && error.fault === 'denied' ? 'AWS denies it' : messageOf(error),
   remedy: error instanceof OperatorError ? error.remedy : 'check the path in host.volumes',

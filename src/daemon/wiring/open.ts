@@ -18,7 +18,7 @@ import type { SecretBundle } from '../../model/secret.ts';
 import type { AgentState, OwnerRecord } from '../../model/state.ts';
 import { openAnswer, signRequest, verifyRequest } from '../../providers/peers/exchange.ts';
 import { OwnNews } from '../../providers/peers/news.ts';
-import { copyKeysOf, copyLoginOf, peerPurpose, signPeer, verifyWake } from '../../providers/peers/sign.ts';
+import { copyKeysOf, copyLoginOf, peerPurpose } from '../../providers/peers/sign.ts';
 import { profiles } from '../../services/index.ts';
 import { outlastsRoot } from '../../services/kept-notes.ts';
 import { Agent, type AgentDeps } from '../agent.ts';
@@ -184,8 +184,6 @@ export const peerKeyOf = (bundle: SecretBundle): PeerKey | undefined =>
         verify: (query, header) => verifyRequest(query, header, bundle),
         signRequest: (request) => signRequest(request, bundle),
         openAnswer: (sealed, request) => openAnswer(sealed, request, bundle),
-        sign: (body, nonce) => signPeer(body, nonce, bundle),
-        isWake: (nonce, signature) => verifyWake(nonce, bundle, signature),
         copyKeys: () => copyKeysOf(bundle),
         copyLogin: () => copyLoginOf(bundle),
       };

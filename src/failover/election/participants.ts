@@ -15,8 +15,8 @@ export const othersOf = (input: RoleInput, record: RoleRecord): readonly PeerSta
   );
 
 /**
- * Whether every voter's agent that answers takes part in elections. An agent of an earlier release would neither drain for an
- * election, nor hold its Orchestrator back.
+ * Whether every voter's agent that answers takes part in elections. One whose option `failover` keeps it out would neither drain
+ * for an election, nor hold its Orchestrator back.
  */
 export const allTakePart = (input: RoleInput, record: RoleRecord): boolean =>
   input.election !== undefined &&

@@ -13,6 +13,7 @@ export const noChallenge = '0'.repeat(32);
 
 /** A nonce, a challenge or an asker's id. */
 export const randomId = (): string => randomBytes(16).toString('hex');
+export const nonceShape = /^[0-9a-f]{32}$/;
 
 export interface PeerRequest {
   /** Signed as a whole, so that parameters of later releases are covered too. */

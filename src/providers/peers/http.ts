@@ -9,6 +9,7 @@ import type { SecretBundle } from '../../model/secret.ts';
 import {
   challengeHeader,
   noChallenge,
+  nonceShape,
   openAnswer,
   type PeerRequest,
   randomId,
@@ -17,7 +18,6 @@ import {
   signRequest,
 } from './exchange.ts';
 import type { PeerQuestion, Peers } from './port.ts';
-import { nonceShape, signatureHeader, signWake, verifyPeer, wakeHeader } from './sign.ts';
 import { decodeStatus } from './status.ts';
 
 /** An asking process, and the newest challenge that it has from each address. */
@@ -43,20 +43,17 @@ interface Question extends PeerQuestion {
 const maxBytes = 1024 * 1024;
 
 interface Exchange {
-  readonly nonce: string;
   readonly request: PeerRequest;
   readonly answer: HttpAnswer;
 }
 
-/** Sends one request, in a form that older agents understand too. */
 const send = async (
   { http, port, asker }: Required<HttpPeersOptions>,
   { peer, key, wake, lease, look, events, after }: Question,
   ctx: CallContext,
 ): Promise<Exchange> => {
-  const nonce = randomId();
   const query = new URLSearchParams({
-    nonce,
+    nonce: randomId(),
     ...(lease !== undefined && { lease: String(lease) }),
     ...(look && { look: 'yes' }),
     ...(events !== undefined && { events }),
@@ -65,39 +62,28 @@ const send = async (
   });
   const challenge = asker.challenges.get(peer.address) ?? noChallenge;
   const request = { query, asker: asker.id, challenge, to: peer.instance };
-  const headers = {
-    [requestHeader]: signRequest(request, key),
-    ...(wake && { [wakeHeader]: signWake(nonce, key) }),
-  };
+  const headers = { [requestHeader]: signRequest(request, key) };
   const url = `http://${peer.address}:${port}/peer?${query}`;
   // An operator's status query also tests the network path to the peer, so it gets a new connection.
   const answer = await http.request({ method: 'GET', url, headers, maxBytes, repeats: look !== true }, ctx);
   const next = answer.headers[challengeHeader] ?? '';
   if (nonceShape.test(next)) asker.challenges.set(peer.address, next);
-  return { nonce, request, answer };
+  return { request, answer };
 };
 
 const sameSecret = 'do both read the same version of the secret?';
-const otherKey = { because: `its answer is signed with another key: ${sameSecret}` };
 
 const statusOf = (
-  { nonce, request, answer }: Exchange,
+  { request, answer }: Exchange,
   key: SecretBundle,
 ): PeerStatus | { readonly because: string } => {
   if (answer.status === 403) return { because: `its agent has another key: ${sameSecret}` };
   if (answer.status !== 200) return { because: `its agent answered ${answer.status}` };
-  if (answer.headers['content-type'] === sealedType) {
-    const body = openAnswer(answer.body, request, key);
-    return body === undefined ? otherKey : decodeStatus(body);
-  }
-  const signature = answer.headers[signatureHeader];
-  if (signature === undefined) return { because: 'its answer is not signed: has its agent read the secret?' };
-  if (!verifyPeer(answer.body, nonce, key, signature)) return otherKey;
-  const status = decodeStatus(answer.body);
-  // Such an agent encrypts its answer to a signed request. So it got another one, perhaps without `lease`.
-  return 'signs' in status
-    ? { because: 'the request lost its signature on the way: is a proxy in between?' }
-    : status;
+  if (answer.headers['content-type'] !== sealedType) return { because: 'its answer is not encrypted' };
+  const body = openAnswer(answer.body, request, key);
+  return body === undefined
+    ? { because: `its answer is signed with another key: ${sameSecret}` }
+    : decodeStatus(body);
 };
 
 const askOne = async (

@@ -1,17 +1,24 @@
-/** The real way to the peers, against listeners that sign as the agent's does. */
+/** The real way to the peers, against listeners that encrypt as the agent's does. */
 import { createServer, type Server } from 'node:http';
 import { describe, expect, it } from 'vitest';
 import { createHttp } from '../../../src/host/http/node.ts';
 import type { Http } from '../../../src/host/http/port.ts';
+import {
+  requestHeader,
+  sealedType,
+  type VerifiedRequest,
+  verifyRequest,
+} from '../../../src/providers/peers/exchange.ts';
 import { createHttpPeers } from '../../../src/providers/peers/http.ts';
-import { signatureHeader, signPeer, verifyWake, wakeHeader } from '../../../src/providers/peers/sign.ts';
 import { parseBundle } from '../../../src/providers/secrets/parse.ts';
 import { abortDuring, timed, within } from '../../support/contract/limits.ts';
 import { portOf } from '../../support/contract/serve.ts';
 import { fakeStatus } from '../../support/fakes/peers.ts';
 import { bundle, type PeersHarness, peerKey, peersSuite } from './suite.ts';
 
-type Answerer = (nonce: string) => { body: string; signature?: string; status?: number } | 'silent';
+type Answerer = (
+  seal: VerifiedRequest['seal'],
+) => { body: string; type?: string; status?: number } | 'silent';
 
 /** All listeners share one port, each on a loopback address of its own, as agents do. */
 const harness = async (): Promise<
@@ -25,14 +32,13 @@ const harness = async (): Promise<
 
   const serve = async (address: string, answerer: Answerer): Promise<void> => {
     const server = createServer((request, answer) => {
-      const nonce = URL.parse(request.url ?? '', 'http://x')?.searchParams.get('nonce') ?? '';
-      const wake = request.headers[wakeHeader];
-      if (typeof wake === 'string' && verifyWake(nonce, bundle, wake))
-        wakes.set(address, (wakes.get(address) ?? 0) + 1);
-      const said = answerer(nonce);
+      const query = new URL(request.url ?? '', 'http://x').searchParams;
+      const verified = verifyRequest(query, String(request.headers[requestHeader]), bundle);
+      if (verified === undefined) return void answer.writeHead(403).end();
+      if (query.get('wake') === 'yes') wakes.set(address, (wakes.get(address) ?? 0) + 1);
+      const said = answerer(verified.seal);
       if (said === 'silent') return;
-      const signed = said.signature === undefined ? {} : { [signatureHeader]: said.signature };
-      answer.writeHead(said.status ?? 200, signed).end(said.body);
+      answer.writeHead(said.status ?? 200, { 'content-type': said.type ?? sealedType }).end(said.body);
     });
     await portOf(server, address, port);
     servers.push(server);
@@ -41,11 +47,7 @@ const harness = async (): Promise<
   return {
     peers: createHttpPeers({ http: createHttp(), port }),
     serve,
-    answer: (address, status) =>
-      serve(address, (nonce) => ({
-        body: JSON.stringify(status),
-        signature: signPeer(JSON.stringify(status), nonce, bundle),
-      })),
+    answer: (address, status) => serve(address, (seal) => ({ body: seal(JSON.stringify(status)) })),
     wakes: (address) => wakes.get(address) ?? 0,
     stop: async () => {
       for (const server of servers) {
@@ -60,36 +62,14 @@ peersSuite('http', harness);
 
 const peer = { instance: 'i-1', address: '127.0.0.21' };
 const body = JSON.stringify(fakeStatus('i-1', peer.address));
-const other = parseBundle(JSON.stringify({ peer: 'another-key' }), 'orders/mysql', 'v2');
+const otherKey = 'its answer is signed with another key: do both read the same version of the secret?';
 
 const refusals: readonly (readonly [string, Answerer, string])[] = [
-  ['without a signature', () => ({ body }), 'its answer is not signed: has its agent read the secret?'],
-  [
-    'signed with another key',
-    (nonce) => ({ body, signature: signPeer(body, nonce, other) }),
-    'its answer is signed with another key: do both read the same version of the secret?',
-  ],
-  [
-    'signed for another question (a replay)',
-    () => ({ body, signature: signPeer(body, '0'.repeat(32), bundle) }),
-    'its answer is signed with another key: do both read the same version of the secret?',
-  ],
-  [
-    'changed on the way',
-    (nonce) => ({ body: body.replace('d1', 'd2'), signature: signPeer(body, nonce, bundle) }),
-    'its answer is signed with another key: do both read the same version of the secret?',
-  ],
+  ['in clear', () => ({ body, type: 'application/json' }), 'its answer is not encrypted'],
+  ['changed on the way', (seal) => ({ body: `AAAA${seal(body)}` }), otherKey],
   ['that is an error', () => ({ body: 'busy', status: 503 }), 'its agent answered 503'],
-  [
-    'of a newer version',
-    (nonce) => ({ body: '{"v":2}', signature: signPeer('{"v":2}', nonce, bundle) }),
-    'its agent uses another protocol version',
-  ],
-  [
-    'that is no status',
-    (nonce) => ({ body: '[]', signature: signPeer('[]', nonce, bundle) }),
-    'its answer is not a peer status',
-  ],
+  ['of a newer version', (seal) => ({ body: seal('{"v":2}') }), 'its agent uses another protocol version'],
+  ['that is no status', (seal) => ({ body: seal('[]') }), 'its answer is not a peer status'],
 ];
 
 it('Peers: http, names the epoch of a lease in its question, and in no other', async () => {
@@ -135,9 +115,7 @@ describe('Peers: http, an answer that is not to be believed', () => {
   it('is waited for only briefly the next time, and gets the full deadline again once it arrives', async () => {
     const h = await harness();
     let up = false;
-    await h.serve(peer.address, (nonce) =>
-      up ? { body, signature: signPeer(body, nonce, bundle) } : 'silent',
-    );
+    await h.serve(peer.address, (seal) => (up ? { body: seal(body) } : 'silent'));
     const round = () => timed(() => h.peers.ask([peer], bundle, { wake: false }, within(800)));
     expect((await round()).value[0]?.because).toMatch(/no answer within 800 ms$/);
     const { value, ms } = await round();

@@ -44,7 +44,6 @@ export const viewSample = (over: Partial<View> = {}): ToldView => {
     }),
     names: () => ({}),
     peerKey: () => peerKeyOf(bundle),
-    olderAgents: { update: () => undefined, mayAskFrom: async () => true },
     wake: (because) => void woken.push(because),
     proved: () => undefined,
     metrics: () => [{ name: 'converged', help: 'x', type: 'gauge', values: [{ value: 1 }] }],

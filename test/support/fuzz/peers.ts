@@ -31,7 +31,6 @@ const head = (...lines: readonly string[]): string => `${lines.join('\r\n')}\r\n
 const sendToListener = async (input: Buffer): Promise<boolean> => {
   const faults: unknown[] = [];
   const view = viewSample({
-    olderAgents: { update: () => undefined, mayAskFrom: async () => false },
     proved: (epoch) => assert.equal(epoch, 7),
   });
   const copies = { keys: () => [key], giver: () => assert.fail('no proof'), handOver: async () => undefined };

@@ -135,7 +135,6 @@ export const agentView = (self: string, readings: Readings = {}): View => {
     agent: { facts } as RunningAgent,
     service: {} as ServicePorts,
     keyOf: () => undefined,
-    peers: () => ({ ask: async () => [] }),
     proofs: new RenewalsGranted(0),
   });
   const overview = readings.overview ?? overviewIn({ ...readings.cluster, self });

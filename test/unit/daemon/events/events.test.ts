@@ -146,7 +146,7 @@ it('a request without the key gets no events', async () => {
   const [one] = (await cluster()).hosts;
   spoolEvent(one.spool, begun('pause'));
   const got = await ask({ host: address, port: one.port }, 'GET', `/peer?nonce=${'a'.repeat(32)}&events=x`);
-  expect(got.status).toBe(200);
+  expect(got.status).toBe(401);
   expect(got.body).not.toContain('alice');
 });
 

@@ -16,7 +16,6 @@ import { parseBundle } from '../../../../src/providers/secrets/parse.ts';
 import { snapshotOf } from '../../../support/builders/daemon.ts';
 import { callRoute, viewSample } from '../../../support/builders/view.ts';
 import { fakeStatus } from '../../../support/fakes/peers.ts';
-import { startListener } from '../../../support/peers/listener.ts';
 
 const memberAt = (address: string): Partial<View> => {
   const sample = snapshotOf();
@@ -51,8 +50,4 @@ it.each<[string, Partial<View>]>([
   ['a request for the instance that had its address', { ownStatus: () => fakeStatus('i-0b', '127.0.0.1') }],
 ])('refuses %s', async (_, over) => {
   expect((await greet(await listening(over))).error).toContain('does not know this host as a member');
-});
-
-it('names an agent of an earlier release', async () => {
-  expect((await greet((await startListener()).port)).error).toContain('takes no commands from members');
 });

@@ -5,13 +5,7 @@ import { peerRoutes } from '../../../../src/daemon/http/peer-routes.ts';
 import { controlRoutes, localRoutes } from '../../../../src/daemon/http/routes.ts';
 import { peerKeyOf } from '../../../../src/daemon/wiring/open.ts';
 import type { Serving } from '../../../../src/model/verdict.ts';
-import {
-  signatureHeader,
-  signPeer,
-  signWake,
-  verifyPeer,
-  wakeHeader,
-} from '../../../../src/providers/peers/sign.ts';
+import { requestHeader } from '../../../../src/providers/peers/exchange.ts';
 import { parseBundle } from '../../../../src/providers/secrets/parse.ts';
 import { evaluateServing } from '../../../../src/services/mysql/replication/serving.ts';
 import { snapshotOf } from '../../../support/builders/daemon.ts';
@@ -19,6 +13,7 @@ import * as by from '../../../support/builders/mysql.ts';
 import { replicating } from '../../../support/builders/mysql-stages.ts';
 import { bundle, callRoute, controlSample, passwords, viewSample } from '../../../support/builders/view.ts';
 import { fakeStatus } from '../../../support/fakes/peers.ts';
+import { clientOf, startListener } from '../../../support/peers/listener.ts';
 import { facts, failed, outcomeOf } from '../../status/reports/sample.ts';
 
 const nonce = '0123456789abcdef0123456789abcdef';
@@ -100,65 +95,35 @@ describe('status codes for load balancers and watchdogs', () => {
 });
 
 describe('a peer', () => {
-  it('gets the status signed with its own nonce', async () => {
-    const { status, type, headers, body } = await callRoute(
-      peerRoutes(viewSample()),
-      '/peer',
-      `nonce=${nonce}`,
-    );
-    expect({ status, type }).toEqual({ status: 200, type: 'application/json' });
-    expect(JSON.parse(body)).toMatchObject({ v: 1, instance: 'i-0a' });
-    const signature = headers?.[signatureHeader] ?? '';
-    expect(verifyPeer(body, nonce, bundle, signature)).toBe(true);
-    expect(verifyPeer(body, nonce.replace('0', '1'), bundle, signature)).toBe(false);
-  });
+  const signed = { [requestHeader]: 'any' };
 
   it.each(['', 'nonce=', 'nonce=abc', `nonce=${nonce}0`, `nonce=${nonce.toUpperCase()}`])(
-    'with the nonce "%s" gets nothing signed',
+    'with the query "%s" is refused',
     async (query) => {
-      expect(await callRoute(peerRoutes(viewSample()), '/peer', query)).toEqual({
+      expect(await callRoute(peerRoutes(viewSample()), '/peer', query, signed)).toMatchObject({
         status: 400,
         body: 'a nonce of 32 hex digits is needed\n',
       });
     },
   );
 
-  it('wakes this agent only with the key, and with this very nonce', async () => {
-    const view = viewSample();
-    const routes = peerRoutes(view);
-    const other = parseBundle('{"peer":"another key"}', 'orders/mysql', 'v0');
-    for (const wake of [
-      signWake(nonce, other),
-      signWake(nonce.replace('0', '1'), bundle),
-      signPeer('', nonce, bundle),
-      '',
-      'ü',
-    ]) {
-      expect((await callRoute(routes, '/peer', `nonce=${nonce}`, { [wakeHeader]: wake })).status).toBe(200);
-    }
-    expect(view.woken).toEqual([]);
-    await callRoute(routes, '/peer', `nonce=${nonce}`, { [wakeHeader]: signWake(nonce, bundle) });
-    expect(view.woken).toEqual(['a peer has a new status']);
-  });
-
   it('has its renewal request recorded if the answer grants the renewal', async () => {
-    const proved: number[] = [];
     const status = { ...fakeStatus('i-0a', '10.77.0.11'), acknowledged: 4 };
-    const view = viewSample({ ownStatus: () => status, proved: (epoch) => void proved.push(epoch) });
-    for (const lease of ['', '&lease=3', '&lease=4', '&lease=5', '&lease=five'])
-      await callRoute(peerRoutes(view), '/peer', `nonce=${nonce}${lease}`);
-    expect(proved).toEqual([4, 5]);
+    const { port, renewals } = await startListener({ ownStatus: () => status });
+    for (const question of [{}, { lease: 3 }, { lease: 4 }, { lease: 5 }]) await clientOf(port).ask(question);
+    expect(renewals).toEqual([4, 5]);
   });
 
   it('gets an error until the key and the identity are read', async () => {
     const keyless = peerRoutes(viewSample({ peerKey: () => undefined }));
-    expect(await callRoute(keyless, '/peer', `nonce=${nonce}`)).toEqual({
+    expect(await callRoute(keyless, '/peer', `nonce=${nonce}`, signed)).toMatchObject({
       status: 503,
       body: 'this agent has no key yet\n',
     });
-    const nameless = viewSample({ ownStatus: () => undefined });
-    const wake = { [wakeHeader]: signWake(nonce, bundle) };
-    expect(await callRoute(peerRoutes(nameless), '/peer', `nonce=${nonce}`, wake)).toEqual({
+    const nameless = await startListener({ ownStatus: () => undefined });
+    const client = clientOf(nameless.port);
+    await client.ask({ wake: true });
+    expect(client.answers.at(-1)).toMatchObject({
       status: 503,
       body: 'this agent has not read its identity and the role record yet\n',
     });

@@ -3,18 +3,11 @@ import { describe, expect, it } from 'vitest';
 import { noncesPerChallenge, Replays } from '../../../../src/daemon/http/replays.ts';
 import { localRoutes } from '../../../../src/daemon/http/routes.ts';
 import { aboutOf, reasonsOf } from '../../../../src/daemon/status/health-summary.ts';
-import { OlderAgents } from '../../../../src/daemon/status/older-agents.ts';
 import { peerKeyOf } from '../../../../src/daemon/wiring/open.ts';
-import { systemClock } from '../../../../src/host/clock/system.ts';
 import type { HttpRequest } from '../../../../src/host/http/port.ts';
-import type { Facts } from '../../../../src/model/facts.ts';
-import type { PeerAnswer } from '../../../../src/model/peer.ts';
-import { known } from '../../../../src/model/reading.ts';
-import type { Peers } from '../../../../src/providers/peers/port.ts';
-import { signWake, wakeHeader } from '../../../../src/providers/peers/sign.ts';
 import { parseBundle } from '../../../../src/providers/secrets/parse.ts';
 import * as by from '../../../support/builders/mysql.ts';
-import { ask, bundle, callRoute, viewSample } from '../../../support/builders/view.ts';
+import { ask, callRoute, viewSample } from '../../../support/builders/view.ts';
 import { fakeStatus } from '../../../support/fakes/peers.ts';
 import { overviewIn } from '../../../support/overview/states.ts';
 import { clientOf, send, startListener } from '../../../support/peers/listener.ts';
@@ -81,9 +74,9 @@ describe('a signed request', () => {
       const edited = (request: HttpRequest) => ({ ...request, url: request.url.replace('&lease=7', to) });
       expect((await clientOf(port, { change: edited }).ask({ lease: 7 }))?.because).toMatch('another key');
       expect([...renewals, ...woken]).toEqual([]);
-      // This listener answers older agents.
       const stripped = clientOf(port, { change: (request) => ({ ...edited(request), headers: {} }) });
-      expect((await stripped.ask({ lease: 7 }))?.because).toMatch('lost its signature');
+      expect((await stripped.ask({ lease: 7 }))?.because).toBe('its agent answered 401');
+      expect([...renewals, ...woken]).toEqual([]);
     },
   );
 
@@ -149,167 +142,25 @@ it("another host's status gives the reason and the remedy, and the network sees 
     'on orders-2: agent restart mysql',
     'on orders-2: agent resume --retry',
   ]);
-  const older = await ask({ port }, 'GET', `/peer?nonce=${nonce}&look=yes`);
-  expect(older.status).toBe(200);
-  for (const { body } of [...client.answers, older])
+  for (const { body } of client.answers)
     expect(`${body}${Buffer.from(body, 'base64')}`).not.toContain('example.com');
 });
 
 describe('an unsigned request', () => {
-  const query = `nonce=${nonce}&lease=7`;
-  const headers = { [wakeHeader]: signWake(nonce, bundle) };
+  const query = `nonce=${nonce}&lease=7&wake=yes`;
 
-  it('learns nothing and changes nothing once signatures are demanded, but load balancers are answered', async () => {
-    const from: string[] = [];
-    const olderAgents = {
-      update: () => undefined,
-      mayAskFrom: async (address: string) => from.push(address) < 0,
-    };
-    const { port, renewals, woken } = await startListener({ olderAgents });
-    const answer = await ask({ port }, 'GET', `/peer?${query}`, { headers });
-    expect([answer.status, from, renewals, woken]).toEqual([401, ['127.0.0.1'], [], []]);
+  it('learns nothing and changes nothing, but load balancers are answered', async () => {
+    const { port, renewals, woken } = await startListener();
+    const answer = await ask({ port }, 'GET', `/peer?${query}`);
+    expect([answer.status, renewals, woken]).toEqual([401, [], []]);
     expect(JSON.stringify(answer)).not.toMatch(/i-0a|x-hostkeel/);
     expect((await ask({ port }, 'GET', '/primary')).body).toBe('primary\n');
     expect((await ask({ port }, 'GET', '/replica')).body).toBe('not replica\n');
   });
 
-  it('of an older agent wakes once', async () => {
-    const { port, woken } = await startListener();
-    for (const _ of [1, 2]) await ask({ port }, 'GET', `/peer?${query}`, { headers });
-    expect(woken).toHaveLength(1);
-  });
-
   it('on loopback gets the status, but no signature and no renewal', async () => {
     const view = viewSample({ proved: () => expect.unreachable() });
-    const answer = await callRoute(localRoutes(view), '/peer', query, headers);
+    const answer = await callRoute(localRoutes(view), '/peer', query);
     expect([JSON.parse(answer.body).instance, answer.headers, view.woken]).toEqual(['i-0a', undefined, []]);
-  });
-
-  const older = by.peer;
-  const silent = by.silent;
-  const signing = (id: string): PeerAnswer => by.peer(id, { signs: true });
-
-  /** i-1 listens, i-2 and i-3 vote, and i-4 is a member without a vote. Those that are not given sign. */
-  const cluster = (given: readonly PeerAnswer[], defaults = 2) => {
-    const all = (some: readonly PeerAnswer[]) =>
-      ['i-2', 'i-3', 'i-4'].map((id) => some.find(({ instance }) => instance === id) ?? signing(id));
-    const writers = [by.writerEntry(1, 'i-2', { origin: { defaults, adopted: false } })];
-    const latest = by.facts('i-1', {
-      peers: all(given),
-      peersAsked: 0,
-      roles: known(by.record({ writers }), by.now),
-    });
-    const agent = { config: by.config(), latest, facts: latest as Facts | undefined };
-    const network = { given, probes: 0 };
-    const peers: Peers = {
-      ask: async ([asked]) => {
-        network.probes += 1;
-        return all(network.given).filter(({ instance }) => instance === asked?.instance);
-      },
-    };
-    const clock = systemClock();
-    const agents = new OlderAgents({ clock, agent, peers: () => peers });
-    /** The last digits of the addresses that may ask. 9 is a stranger's. */
-    const allowed = async (): Promise<string> =>
-      (
-        await Promise.all(
-          [1, 2, 3, 4, 9].map(async (n) => ((await agents.mayAskFrom(`10.0.0.${n}`)) ? n : '')),
-        )
-      ).join('');
-    const pass = (): void => {
-      agent.facts = { ...latest, peers: all(network.given), peersAsked: clock.now().mono };
-    };
-    return { agent, agents, network, allowed, pass };
-  };
-
-  it.each([
-    ['all sign', '', [], 2],
-    ['a voter is older', '12349', [older('i-2')], 2],
-    ['a member without a vote is older', '4', [older('i-4')], 3],
-    ['a voter of an older cluster has never answered', '2', [silent('i-2')], 2],
-    ['a voter of a new cluster has never answered', '', [silent('i-2')], 3],
-  ])('when %s, is answered from "%s"', async (_, addresses, peers, defaults) => {
-    expect(await cluster(peers, defaults).allowed()).toBe(addresses);
-  });
-
-  it.each([
-    ['0.2.0 has formed', undefined, {}, true],
-    [
-      '0.2.0 has formed, once it uses TLS',
-      undefined,
-      {
-        serverTls: {
-          verifies: 'none',
-          trusts: [],
-          serves: ['a'],
-          unnamed: false,
-          requires: false,
-          leaves: false,
-        },
-      },
-      false,
-    ],
-    ['a later release has formed', { defaults: 2, adopted: false }, {}, false],
-  ])('of anybody, in a cluster that %s', (_, origin, fields, isAnswered) => {
-    const { agent, agents } = cluster([]);
-    const record = by.record({
-      writers: [by.writerEntry(1, 'i-2', origin && { origin })],
-      opened: [by.openedEntry(1)],
-    });
-    agent.facts = { ...agent.latest, roles: known(record, by.now), published: { mysql: fields } };
-    expect(agents.answersAnybody()).toBe(isAnswered);
-  });
-
-  it('of anybody gets only what 0.2.0 told, and renews no lease', async () => {
-    const olderAgents = {
-      update: () => undefined,
-      mayAskFrom: async () => false,
-      answersAnybody: () => true,
-    };
-    const services = { mysql: { dialect: 'mariadb', readOnly: true, logins: {} } };
-    const { port, renewals } = await startListener({
-      olderAgents,
-      ownStatus: () => ({ ...fakeStatus('i-0a', '10.77.0.11'), services }),
-    });
-    const { status, body } = await ask({ port }, 'GET', `/peer?${query}`, { headers });
-    expect([status, JSON.parse(body).services, renewals]).toEqual([
-      200,
-      { mysql: { dialect: 'mariadb', readOnly: true } },
-      [],
-    ]);
-  });
-
-  it('of an older primary is answered before the first pass, without a probe', async () => {
-    const { agent, agents, network } = cluster([older('i-2')]);
-    agent.facts = undefined;
-    expect([await agents.mayAskFrom('10.0.0.2'), network.probes]).toEqual([true, 0]);
-    expect(await agents.mayAskFrom('192.0.2.2')).toBe(true);
-  });
-
-  it('is refused while a voter is silent, answered at once after its rollback, and refused after its upgrade', async () => {
-    const { agents, network, allowed, pass } = cluster([]);
-    agents.update();
-    network.given = [silent('i-2')];
-    pass();
-    expect(await allowed()).toBe('');
-    network.given = [older('i-2')];
-    expect(await agents.mayAskFrom('10.0.0.2')).toBe(true);
-    network.given = [];
-    pass();
-    expect(await allowed()).toBe('');
-  });
-
-  it('shares its probe with others', async () => {
-    const { agent, network } = cluster([]);
-    const clock = { now: () => by.now, sleep: async () => undefined };
-    const peers: Peers = {
-      ask: async () => {
-        network.probes += 1;
-        return [];
-      },
-    };
-    const agents = new OlderAgents({ clock, agent, peers: () => peers });
-    await Promise.all(Array.from({ length: 1_000 }, () => agents.mayAskFrom('10.0.0.2')));
-    expect(network.probes).toBe(2);
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import { peerRoutes } from '../../../../src/daemon/http/peer-routes.ts';
+import { localRoutes } from '../../../../src/daemon/http/routes.ts';
 import { aboutOf } from '../../../../src/daemon/status/health-summary.ts';
 import { OverviewReader } from '../../../../src/daemon/status/overview.ts';
 import { StatusBoard } from '../../../../src/engine/cycle/snapshot.ts';
@@ -145,7 +145,7 @@ describe('the health summary for peers', () => {
       ownStatus: () => ({ ...statusIn('i-1'), about }),
       serving: async () => ({ primary: false, replica: false, because: row }),
     });
-    const { body } = await callRoute(peerRoutes(view), '/peer', `nonce=${'a'.repeat(32)}&look=yes`);
+    const { body } = await callRoute(localRoutes(view), '/peer', 'look=yes');
     expect(body).not.toContain('example.com');
     expect(decodeStatus(body)).toMatchObject({
       serving: { primary: false },

@@ -46,7 +46,6 @@ const setUp = (
     agent: agent as RunningAgent,
     service,
     keyOf: peerKeyOf,
-    peers: () => ({ ask: async () => [] }),
     proofs,
     ...(guard === undefined ? {} : { guard }),
     ...(state === undefined ? {} : { state }),
@@ -163,7 +162,7 @@ describe('the key for peers', () => {
     expect(setUp([], facts({ secrets: unknown('denied') })).view.peerKey()).toBeUndefined();
     const read = known(bundle, at);
     for (const secrets of [read, unknown('denied', read)])
-      expect(setUp([], facts({ secrets })).view.peerKey()?.sign('x', 'n')).toMatch(/^[0-9a-f]{64}$/);
+      expect(setUp([], facts({ secrets })).view.peerKey()?.copyKeys()).toHaveLength(1);
   });
 
   it('is none in a secret without its entry', () => {

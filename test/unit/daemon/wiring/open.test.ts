@@ -4,10 +4,8 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { makePaths } from '../../../../src/config/paths.ts';
-import { openAgent, peerKeyOf } from '../../../../src/daemon/wiring/open.ts';
-import { signWake, verifyPeer } from '../../../../src/providers/peers/sign.ts';
+import { openAgent } from '../../../../src/daemon/wiring/open.ts';
 import { type TestHost, testHost } from '../../../support/builders/host.ts';
-import { bundle } from '../../../support/builders/view.ts';
 
 const signal = new AbortController().signal;
 let host: TestHost;
@@ -109,13 +107,4 @@ describe('an opened agent', () => {
     expect(await journal()).toEqual([]);
     expect((await host.agent(['failovers'])).stdout).toContain('post');
   });
-});
-
-it('the peer key signs answers and verifies wake requests', () => {
-  const key = peerKeyOf(bundle);
-  if (key === undefined) throw new Error('the sample has a peer entry');
-  const nonce = 'f'.repeat(32);
-  expect(verifyPeer('body', nonce, bundle, key.sign('body', nonce))).toBe(true);
-  expect(key.isWake(nonce, signWake(nonce, bundle))).toBe(true);
-  expect(key.isWake(nonce, key.sign('', nonce))).toBe(false);
 });
