@@ -11,7 +11,7 @@ import { sql, untilAnswered } from '../../../lab/cluster/look.ts';
 import { registerImage } from '../../../lab/cluster/new-images.ts';
 import { unitOf } from '../../../lab/cluster/server.ts';
 import { presentDeb } from '../../../lab/package/packages.ts';
-import { storedCluster, storedServers } from '../../../lab/package/stored.ts';
+import { storedCluster } from '../../../lab/package/stored.ts';
 import { version } from '../../../packaging/programs.ts';
 import { shownOf } from '../../support/failover/restart.ts';
 import { rollOut } from '../../support/journey/new-image.ts';
@@ -24,7 +24,7 @@ import {
 } from '../../support/postgresql/cluster.ts';
 
 const stored = ['289bc3a', 'f03c596'].flatMap((commit) =>
-  storedServers.map((server) => [server, commit] as const),
+  (['mariadb', 'postgresql'] as const).map((server) => [server, commit] as const),
 );
 
 describe.each(stored)('%s of %s', (server, commit) => {
