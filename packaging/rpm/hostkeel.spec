@@ -16,7 +16,7 @@ brings its own Node, which nothing else uses.
 @writes@
 
 if [ "$1" = 2 ]; then
-  @downgrade@
+  @replace@
 fi
 
 %post
@@ -31,7 +31,7 @@ if [ "$1" = 1 ]; then systemctl --quiet enable hostkeel.service; fi
 @writes@
 
 # The older package's files are there already.
-if [ "$1" = 1 ] && ! printf '%%s\n' 0.2.0 "$(agent version | cut -d ' ' -f 2)" | sort -VC && writes; then
+if [ "$1" = 1 ] && ! printf '%%s\n' 0.7.0 "$(agent version | cut -d ' ' -f 2)" | sort -VC && writes; then
   @hold@
 fi
 if [ "$1" = 0 ]; then
@@ -61,7 +61,7 @@ fi
 
 if [ -d /run/systemd/system ]; then
   # Left by a downgrade whose restart was blocked: see %%preun.
-  rm -f /run/systemd/system/hostkeel.service.d/writer.conf
+  rm -f /run/systemd/system/hostkeel.service.d/primary.conf
   systemctl daemon-reload
   if systemctl --quiet is-enabled hostkeel.service; then
     @restart@

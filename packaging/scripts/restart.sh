@@ -29,8 +29,7 @@ unguarded() {
 
 # A primary would be fenced if the new agent exited at once or could keep no lease. In that case the old agent keeps running.
 why=
-running=$(systemctl show -P MainPID hostkeel.service)
-if [ "$running" != 0 ]; then
+if [ "$(systemctl show -P MainPID hostkeel.service)" != 0 ]; then
   if ! agent config validate >/dev/null; then
     why='the new version refuses the configuration (see above)'
   elif may_write; then
@@ -41,8 +40,6 @@ fi
 if [ -n "$why" ]; then
   echo "hostkeel: the agent of the old version goes on, because $why. Fix that, then: systemctl --no-block restart hostkeel" >&2
 else
-  # Agents up to 0.2.0 do not start it themselves. Without it the restart only has less time. Early in a boot it would wait for us.
-  [ "$running" = 0 ] || systemctl start hostkeel.renew.service || true
   # Do not wait: the unit is active only after the host has converged, which may need the package manager's lock.
   systemctl --no-block restart hostkeel.service
 fi

@@ -2,5 +2,5 @@
 # configuration cannot be read, the running agent has another one.
 may_write() {
   shown=$(agent config show 2>/dev/null) || return 0
-  echo "$shown" | grep -qx '    profile: mysql' && ! echo "$shown" | grep -qx '  expected: 1'
+  echo "$shown" | grep -qxE '    profile: (mysql|postgresql)' && ! echo "$shown" | grep -qx '  expected: 1'
 }

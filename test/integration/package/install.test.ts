@@ -7,7 +7,8 @@ import { must } from '../../../lab/bed/run.ts';
 import { secrets } from '../../../lab/cluster/cluster.ts';
 import { statusOf } from '../../../lab/cluster/look.ts';
 import { folderInMemory } from '../../../lab/in-memory.ts';
-import { firstDeb, nextDeb, packageOf } from '../../../lab/package/packages.ts';
+import { nextDeb, packageOf } from '../../../lab/package/packages.ts';
+import { releasedDeb } from '../../../lab/package/released.ts';
 import { version } from '../../../packaging/programs.ts';
 
 const secretsInFile = '{provider: file, credentials: /etc/hostkeel/credentials.json}';
@@ -35,6 +36,12 @@ const yamlOfThree = (address: string): string =>
     )
     .replace(/^roles: .*$/m, 'roles: {provider: ssm}');
 
+const postgresqlOfThree = (address: string): string =>
+  yamlOfThree(address).replace(
+    /^services: .*$/m,
+    'services: {db: {profile: postgresql, options: {replication: true}}}',
+  );
+
 /** An AWS endpoint that does not answer. */
 const aws = `[Service]
 Environment=AWS_REGION=eu-west-1 AWS_ENDPOINT_URL=http://127.0.0.1:9 AWS_ACCESS_KEY_ID=x AWS_SECRET_ACCESS_KEY=x
@@ -54,7 +61,8 @@ beforeAll(async () => {
   host = await bed.addHost({ name: 'alpha' });
   copyFileSync(deb, join(host.root, 'root/hostkeel.deb'));
   copyFileSync(await nextDeb(deb, folder), join(host.root, 'root/next.deb'));
-  copyFileSync(await firstDeb(deb, folder), join(host.root, 'root/first.deb'));
+  copyFileSync(await releasedDeb('f03c596'), join(host.root, 'root/0.4.0.deb'));
+  copyFileSync(await releasedDeb('2edc340f'), join(host.root, 'root/0.6.0.deb'));
 }, 900_000);
 afterAll(async () => {
   await bed?.down();
@@ -201,12 +209,28 @@ describe('the package', () => {
       await isOpenStill(before);
     }, 300_000);
 
-    it('that does not ask whether it may leaves the running agent', async () => {
+    it('that refuses by itself leaves an agent that can be restarted', async () => {
       const before = await mainPid();
-      const { code, stderr } = await install('/root/first.deb');
+      expect((await install('/root/0.6.0.deb')).stderr).toContain('is not replaced by the older 0.6.0');
+      expect(await host.run(['systemctl', 'show', '-P', 'RefuseManualStop', 'hostkeel.service'])).toBe(
+        'no\n',
+      );
+      await isOpenStill(before);
+    }, 300_000);
+
+    it("is refused on the host of PostgreSQL's primary too", async () => {
+      await configure(postgresqlOfThree(host.address));
+      // The scripts take a configuration that they cannot read for a primary's.
+      expect(await host.run(['agent', 'config', 'show'])).toContain('profile: postgresql');
+      expect((await install('/root/hostkeel.deb')).stderr).toContain('is not replaced by the older');
+    }, 300_000);
+
+    it('that does not refuse there leaves the running agent', async () => {
+      const before = await mainPid();
+      const { code, stderr } = await install('/root/0.6.0.deb');
       expect(code).not.toBe(0);
       expect(stderr).toContain('hostkeel: the present agent goes on');
-      expect(await installedVersion()).toBe('0.1.0 install ok half-configured');
+      expect(await installedVersion()).toMatch(/^0\.6\.0\S* install ok half-configured$/);
       await isOpenStill(before);
     }, 300_000);
 
@@ -298,5 +322,23 @@ describe('the package', () => {
     expect((await host.exec(['systemctl', 'is-enabled', 'hostkeel.service'])).code).not.toBe(0);
     expect(await host.run(['ls', '/etc/hostkeel'])).toBe('agent.yaml\ncredentials.json\n');
     await host.run(['test', '-d', '/var/lib/mysql/kept']);
+  }, 300_000);
+
+  it('replaces a release before 0.5.0 only when its agent is stopped', async () => {
+    const install = (file: string) =>
+      host.exec(['dpkg', '--force-unsafe-io', '-i', file], { timeoutMs: 300_000 });
+    await host.writeFile('/etc/hostkeel/agent.yaml', yamlOfThree(host.address));
+    expect((await install('/root/0.4.0.deb')).code).toBe(0);
+    await expect.poll(mainPid, { timeout: 60_000 }).not.toBe('0\n');
+    const before = await mainPid();
+    const refused = await install('/root/hostkeel.deb');
+    expect(refused.code).not.toBe(0);
+    expect(refused.stderr).toContain('Upgrade all hosts to 0.5.0 or 0.6.0 first');
+    expect(await host.run(['agent', 'version'])).toContain('hostkeel 0.4.0 ');
+    expect(await host.run(['ls', '/usr/lib/hostkeel'])).toContain('.cache');
+    expect(await mainPid()).toBe(before);
+    await host.run(['systemctl', 'stop', 'hostkeel.service']);
+    expect((await install('/root/hostkeel.deb')).code).toBe(0);
+    await expect.poll(() => state(), { timeout: 60_000 }).toMatch(/^activ/);
   }, 300_000);
 });

@@ -12,6 +12,7 @@ import { version } from '../../../packaging/programs.ts';
 
 let folder = '';
 let rpm = '';
+let next = '';
 let bed: Bed;
 let root = '';
 beforeAll(async () => {
@@ -72,7 +73,7 @@ describe('the package for Amazon Linux', slow, () => {
   it(
     'is upgraded: no file of the version before is left, and an agent that was disabled stays so',
     async () => {
-      const next = await nextRpm(root, folder);
+      next = await nextRpm(root, folder);
       await inRoot('systemctl', 'disable', 'hostkeel.service');
       await asRpm('--upgrade', next);
       expect(await installed()).toEqual([`${version}+next`, 'disabled', '']);
@@ -119,6 +120,18 @@ describe('the package for Amazon Linux', slow, () => {
     },
     slow.timeout,
   );
+
+  it('does not replace a release before 0.5.0 whose agent runs', async () => {
+    // No systemd runs in this root. rpm's scripts find these first.
+    const answers = { agent: 'hostkeel 0.4.0', systemctl: 'active' };
+    for (const [name, answer] of Object.entries(answers))
+      writeFileSync(join(root, 'usr/sbin', name), `#!/bin/sh\necho ${answer}\n`, { mode: 0o755 });
+    const refused = await run(['rpm', '--root', root, '--upgrade', next], { timeoutMs: 300_000 });
+    for (const name of Object.keys(answers)) rmSync(join(root, 'usr/sbin', name));
+    expect(refused.code).not.toBe(0);
+    expect(refused.stderr).toContain('Upgrade all hosts to 0.5.0 or 0.6.0 first');
+    expect(await installed()).toEqual([version, 'disabled', '']);
+  });
 
   it('is removed with its files, and leaves the configuration of the operator', async () => {
     await asRpm('--erase', 'hostkeel');

@@ -11,7 +11,6 @@ const whole = {
   START: shown(packaged(closingUnit).start),
   STOP_POST: shown(packaged(agentUnit).stopPost),
   DROP_IN: '',
-  RENEWER: '0',
 };
 
 const host = `
@@ -22,7 +21,6 @@ systemctl() {
     'show -P ExecStart hostkeel-close.service') echo "$START" ;;
     'show -P ExecStopPost hostkeel.service') echo "$STOP_POST" ;;
     'cat hostkeel.service') cat systemd/hostkeel.service; echo "$DROP_IN" ;;
-    'start hostkeel.renew.service') echo 'the lease is renewed'; return "$RENEWER" ;;
     '--no-block restart hostkeel.service') echo 'the new agent starts' ;;
     *) exit 9 ;;
   esac
@@ -38,9 +36,8 @@ const install = (changed: Partial<typeof whole>) => {
   return { status, stdout, stderr };
 };
 
-it.each(['0', '1'])('the new agent is started after the renewer, whose start exits with %s', (RENEWER) => {
-  const stdout = 'the lease is renewed\nthe new agent starts\n';
-  expect(install({ RENEWER })).toEqual({ status: 0, stdout, stderr: '' });
+it('the new agent is started where the units are as the package has them', () => {
+  expect(install({})).toEqual({ status: 0, stdout: 'the new agent starts\n', stderr: '' });
 });
 
 it.each([
