@@ -18,9 +18,9 @@ const filesBelow = (root: string, path: string): readonly string[] => {
   return entries.filter((entry) => entry.isFile()).map((entry) => join(entry.parentPath, entry.name));
 };
 
-/** Changes when a file is added, removed, renamed or edited; not when it is only touched. */
+/** Changes when a file is added, removed, renamed or edited, and with Node, which packages contain; not when a file is only touched. */
 export const digestOf = (root: string, paths: readonly string[]): string => {
-  const hash = createHash('sha256');
+  const hash = createHash('sha256').update(process.version);
   for (const file of paths.flatMap((path) => filesBelow(root, path)).sort())
     hash
       .update(`${relative(root, file)}\0`)

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Starts the agent on its own Node: beside it when installed, in node_modules when run from a checkout or installed by npm.
+# Starts the agent: on the Node beside it in a .deb or .rpm, and on that of PATH in a checkout or when npm has installed it.
 # Avoid subprocesses here: each one adds a tenth to the agent's start time.
 # Bash reads the whole file before it runs `main`, because a package upgrade may overwrite it during a recovery.
 # macOS has bash 3.2. That must be able to parse all of this file, and to run `main`; the other functions are for hosts.
@@ -229,16 +229,18 @@ main() {
   dir=/usr/lib/hostkeel
   if [[ ! $0 -ef $dir/agent ]]; then
     local self=$0
-    # macOS has -f since 12.3, and the pinned Node needs a later one.
+    # macOS has -f since 12.3, and Node needs a later one.
     [[ ! -L $0 ]] || self=$(readlink -f "$0")
     dir=${self%/*}
   fi
   node=$dir/node
-  # npm puts it into this package's node_modules, or beside this package.
-  local other
-  for other in "$dir"/../{node_modules,..}/node-{linux-x64,linux-arm64,bin-darwin-arm64,darwin-x64}/bin/node; do
-    [[ -x $node || ! -x $other ]] || node=$other
-  done
+  local lack="its Node, $node, is missing. Remedy: reinstall the package."
+  if [[ ! -e $node && -e $dir/../package.json ]]; then
+    local found wanted='^v(26\.(9|[1-9][0-9]+)|2[7-9]|[3-9][0-9])\.'
+    found=$(node --version 2>/dev/null)
+    lack="it needs Node 26.9 or later, and PATH has ${found:-none that runs}. Remedy: install it from https://nodejs.org."
+    [[ ! $found =~ $wanted ]] || node=$(type -P node)
+  fi
 
   # On macOS the agent itself says that the hook is for hosts.
   if [[ $1 == failover-hook && $2 != --help && $2 != -h && ${BASH_VERSINFO[0]} != 3 ]]; then
@@ -256,7 +258,7 @@ main() {
     exit
   fi
   if [[ ! -x $node ]]; then
-    echo "agent: its Node is missing: neither $dir/node nor one in node_modules. Remedy: reinstall the package, or run npm ci in the checkout." >&2
+    echo "agent: $lack" >&2
     exit 69
   fi
 
@@ -278,7 +280,7 @@ main() {
   [[ "$1 $2" != 'backup now' && $1 != upgrade-step && $1 != first-backup ]] || memory+=(--heap-growing-percent=100)
   [[ $1 != fleet ]] || memory=(--max-semi-space-size=1 --heap-growing-percent=20 --no-opt --no-maglev) # It waits for AWS: size counts more than speed.
 
-  # node:ffi, which serves sd_notify and flock, says at each start that it is experimental; the version is pinned.
+  # node:ffi, which serves sd_notify and flock, says at each start that it is experimental.
   exec "$node" --disable-warning=ExperimentalWarning "${memory[@]}" "$dir/agent.mjs" "$@"
 }
 

@@ -6,13 +6,13 @@
  */
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { formats, makeArtifacts, processors } from './artifacts.ts';
+import { exitWith, formats, makeArtifacts, processors } from './artifacts.ts';
 import { writeChecksums } from './checksums.ts';
 import { top } from './programs.ts';
 
 const { values } = parseArgs({
   options: {
-    arch: { type: 'string', multiple: true, default: [...processors] },
+    arch: { type: 'string', multiple: true },
     format: { type: 'string', multiple: true, default: ['deb', 'rpm'] },
     out: { type: 'string', default: join(top, 'packages') },
     sign: { type: 'string' },
@@ -21,7 +21,7 @@ const { values } = parseArgs({
 });
 
 const chosen = <Name extends string>(option: 'arch' | 'format', known: readonly Name[]): readonly Name[] =>
-  values[option].map((given) => {
+  (values[option] ?? known).map((given) => {
     const name = known.find((one) => one === given);
     if (name !== undefined) return name;
     console.error(`--${option} ${given}: choose from ${known.join(', ')}`);
@@ -30,4 +30,9 @@ const chosen = <Name extends string>(option: 'arch' | 'format', known: readonly 
 
 const out = resolve(values.out);
 const wanted = { processors: chosen('arch', processors), formats: chosen('format', formats) };
-writeChecksums(out, await makeArtifacts({ ...wanted, out, uncompressed: values.uncompressed }), values.sign);
+// Without a network, a plain `npm run package` still gives the packages for this machine.
+const optional = values.arch === undefined ? processors.filter((name) => name !== process.arch) : [];
+const files = await makeArtifacts({ ...wanted, optional, out, uncompressed: values.uncompressed }).catch(
+  exitWith,
+);
+writeChecksums(out, files, values.sign);

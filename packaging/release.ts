@@ -1,12 +1,12 @@
 /**
  * `npm run release`: all files of a release, in packages/release or `--out DIR`. It takes only a checkout without changes, so
- * anybody can make the same bytes from its commit. `--sign KEY` signs the list of checksums with that key of gpg.
+ * anybody with the same Node can make the same bytes from its commit. `--sign KEY` signs the list of checksums with that key of gpg.
  */
 import { execFileSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { formats, makeArtifacts, processors } from './artifacts.ts';
+import { exitWith, formats, makeArtifacts, processors } from './artifacts.ts';
 import { writeChecksums } from './checksums.ts';
 import { commit, top, version } from './programs.ts';
 
@@ -22,7 +22,7 @@ if (changes !== '') {
 }
 
 const out = resolve(values.out);
-const files = await makeArtifacts({ processors, formats, out });
+const files = await makeArtifacts({ processors, formats, out }).catch(exitWith);
 writeChecksums(out, files, values.sign);
 console.log(
   `${join(out, 'SHA256SUMS')} lists the ${files.length} files of hostkeel ${version}, commit ${commit()}`,

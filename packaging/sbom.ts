@@ -23,32 +23,32 @@ const component = (part: Part) => ({
   purl: purl(part),
 });
 
+/** Vendor and product in the National Vulnerability Database, by the name in `process.versions`. */
+const products = { node: 'nodejs:node.js', openssl: 'openssl:openssl', v8: 'google:v8' };
+
+/** A work that is no npm package, with the name that advisories have for it. */
+const generic = (name: keyof typeof products, version: string) => {
+  const id = `pkg:generic/${name}@${version}`;
+  const cpe = `cpe:2.3:a:${products[name]}:${version}:*:*:*:*:*:*:*`;
+  return { type: 'library', 'bom-ref': id, name, version, purl: id, cpe };
+};
+
 const nodeComponent = ({ node, nodeSha256, within }: Bill) => ({
-  ...component(node),
+  ...generic('node', node.version),
   type: 'application',
+  licenses: [{ license: { id: node.licence } }],
   hashes: [{ alg: 'SHA-256', content: nodeSha256 }],
   components: Object.entries(within)
     .filter(([name, version]) => version && !['node', 'modules', 'napi'].includes(name))
     .map(([name, version]) => ({ type: 'library', name, version })),
 });
 
-/** Vendor and product in the National Vulnerability Database, by the name in `process.versions`. */
-const products = { node: 'nodejs:node.js', openssl: 'openssl:openssl', v8: 'google:v8' };
-
-/**
- * Advisories name Node, not the npm package that delivers it. These components are at the top level and are no npm packages,
- * because scanners may skip nested components, and ignore the CPE of an npm package.
- */
+/** These are at the top level too, because scanners may skip nested components. */
 const runtimeComponents = ({ within }: Bill) =>
-  Object.entries(products).flatMap(([name, product]) => {
+  (['openssl', 'v8'] as const).flatMap((name) => {
     // Without Node's own suffix, as in 14.1.146.11-node.13.
     const version = /^[\d.]+/.exec(within[name] ?? '')?.[0];
-    if (version === undefined) return [];
-    const id = `pkg:generic/${name}@${version}`;
-    const cpe = `cpe:2.3:a:${product}:${version}:*:*:*:*:*:*:*`;
-    return [
-      { type: name === 'node' ? 'application' : 'library', 'bom-ref': id, name, version, purl: id, cpe },
-    ];
+    return version === undefined ? [] : [generic(name, version)];
   });
 
 /** The same content has the same number. */

@@ -1,11 +1,10 @@
 /**
  * The tarball for `npm install` on a laptop. Unlike that of `npm pack`, it has neither scripts nor V8's compiled form, whose
- * bytes differ from run to run. npm fetches the Node that fits the machine.
+ * bytes differ from run to run. It runs on the machine's own Node.
  */
 import { execFileSync } from 'node:child_process';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { addFormerPages } from './former-pages.ts';
 import { licences, type Part } from './licences.ts';
 import { top, version } from './programs.ts';
 import { packed, put, settle } from './tree.ts';
@@ -23,12 +22,12 @@ export const buildTarball = (draft: string, { programs, parts, epoch }: Contents
   const {
     scripts: _,
     devDependencies: __,
+    devEngines: ___,
     files,
     ...manifest
   } = JSON.parse(readFileSync(join(top, 'package.json'), 'utf8'));
   for (const path of [...(files as readonly string[]), 'README.md', 'LICENSE'])
     cpSync(path === 'dist' ? programs : join(top, path), join(root, path), { recursive: true });
-  addFormerPages(join(root, 'docs'));
   put(root, 'package.json', `${JSON.stringify(manifest, null, 2)}\n`);
   put(root, 'licences.txt', licences(parts));
   settle(root, epoch);

@@ -19,7 +19,6 @@ import { bashCompletion, fishCompletion, zshCompletion } from '../src/cli/comple
 import { configJsonSchema } from '../src/config/json-schema.ts';
 import { docsFolder } from '../src/model/remedies.ts';
 import { profiles } from '../src/services/index.ts';
-import { addFormerPages } from './former-pages.ts';
 import { licences } from './licences.ts';
 import { manPage } from './man.ts';
 import { top, version } from './programs.ts';
@@ -33,7 +32,7 @@ export interface Places {
 export interface Contents {
   /** The folder that `buildPrograms` filled. */
   readonly programs: string;
-  /** The folder of the pinned Node's package. */
+  /** The path of `node`. */
   readonly node: string;
   readonly bill: Bill;
 }
@@ -83,7 +82,7 @@ export const layOut = async (root: string, places: Places, contents: Contents): 
   const own = join(top, 'packaging/files');
   copyAll(root, 'usr/lib/hostkeel', contents.programs);
   chmodSync(join(root, 'usr/lib/hostkeel/agent'), 0o755);
-  copy(root, 'usr/lib/hostkeel/node', join(contents.node, 'bin/node'), 0o755);
+  copy(root, 'usr/lib/hostkeel/node', contents.node, 0o755);
   mkdirSync(join(root, 'usr/bin'), { recursive: true });
   symlinkSync('../lib/hostkeel/agent', join(root, 'usr/bin/agent'));
   copyAll(root, places.units, join(top, 'systemd'));
@@ -92,7 +91,6 @@ export const layOut = async (root: string, places: Places, contents: Contents): 
   copy(root, 'etc/hostkeel/agent.yaml.example', join(own, 'agent.yaml.example'));
   mkdirSync(join(root, 'etc/hostkeel/conf.d'), { recursive: true });
   copyAll(root, docsFolder, join(top, 'docs'));
-  addFormerPages(join(root, docsFolder));
   copyAll(root, 'usr/share/hostkeel/examples', join(top, 'examples'));
   copyAll(root, 'usr/share/hostkeel/monitoring', join(top, 'packaging/monitoring'));
   put(root, 'usr/share/doc/hostkeel/CHANGELOG.md.gz', packed(readFileSync(join(top, 'CHANGELOG.md'))));

@@ -56,7 +56,7 @@ export const trim: Plugin = {
       js('exports.getUniqueMacAddresses = () => [];'),
     );
     // Certificates of a managed database, for a connection option that is never set.
-    build.onLoad({ filter: /aws-ssl-profiles\/lib\/index\.js$/ }, () => js('exports.ca = [];'));
+    build.onLoad({ filter: /mysql2\/lib\/constants\/ssl_profiles\.js$/ }, () => js(''));
   },
 };
 

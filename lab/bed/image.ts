@@ -8,7 +8,7 @@ import { must } from './run.ts';
 import { ensureBedTools } from './tools.ts';
 import type { Image } from './types.ts';
 
-// libatomic1: the pinned Node is linked against it.
+// libatomic1: the package's Node is linked against it.
 const basePackages = [
   'systemd',
   'systemd-sysv',

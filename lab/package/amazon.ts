@@ -15,7 +15,16 @@ const libraries: { readonly [library: string]: readonly string[] } = {
   'libpthread.so.0': glibc,
   'ld-linux-x86-64.so.2': glibc,
   'libstdc++.so.6': ['GLIBCXX_3.4', ...upTo('GLIBCXX_3.4.', 29), 'CXXABI_1.3', ...upTo('CXXABI_1.3.', 13)],
-  'libgcc_s.so.1': ['GCC_3.0', 'GCC_3.3', 'GCC_3.3.1', 'GCC_3.4', 'GCC_4.0.0', 'GCC_4.2.0', 'GCC_7.0.0'],
+  'libgcc_s.so.1': [
+    'GCC_3.0',
+    'GCC_3.3',
+    'GCC_3.3.1',
+    'GCC_3.4',
+    'GCC_4.0.0',
+    'GCC_4.2.0',
+    'GCC_4.3.0',
+    'GCC_7.0.0',
+  ],
   'libatomic.so.1': ['LIBATOMIC_1.0', 'LIBATOMIC_1.1', 'LIBATOMIC_1.2'],
 };
 

@@ -7,9 +7,10 @@ import { commit, version } from '../../packaging/programs.ts';
 import { chunksOf, programIn } from '../../test/support/bundle/program.ts';
 import { ensurePackages } from '../apt.ts';
 import { cached } from '../bed/cache.ts';
-import { cacheRoot, top } from '../bed/paths.ts';
+import { top } from '../bed/paths.ts';
 import { must } from '../bed/run.ts';
 import { digestOf, ofSteadySources, packageDigest, packagingDigest, sourcesDigest } from '../build.ts';
+import { nodeMirror, otherProcessor } from './node-mirror.ts';
 
 export interface Wanted {
   readonly format: 'deb' | 'rpm';
@@ -33,12 +34,9 @@ export const makePackages = async (
   const wanted = formats.flatMap((format) => ['--format', format]);
   const packing = compressed ? [] : ['--uncompressed'];
   const argv = ['packaging/package.ts', '--arch', processor, ...wanted, ...packing, '--out', out];
-  // The other processor's Node comes from the registry, which a machine may reach by a proxy with a certificate of its own.
-  const { PATH = '', NODE_EXTRA_CA_CERTS: trusted } = process.env;
   const environment = {
-    PATH,
-    HOSTKEEL_CACHE: cacheRoot(),
-    ...(trusted === undefined ? {} : { NODE_EXTRA_CA_CERTS: trusted }),
+    PATH: process.env['PATH'] ?? '',
+    ...(processor === otherProcessor && { NODEJS_ORG_MIRROR: await nodeMirror() }),
     ...env,
   };
   const said = await must([...within, process.execPath, '--disable-warning=ExperimentalWarning', ...argv], {
@@ -109,26 +107,6 @@ export const nextDeb = async (deb: string, folder: string): Promise<string> => {
   const next = join(folder, 'hostkeel-next.deb');
   await must(['dpkg-deb', '--root-owner-group', '-Znone', '--build', tree, next], slow);
   return next;
-};
-
-/** What release 0.1.0 did with the agent of the version before. */
-const restart = `#!/bin/sh
-set -e
-systemctl daemon-reload
-systemctl --no-block restart hostkeel.service
-`;
-
-/** Release 0.1.0, as far as it matters to the version that it replaces. */
-export const firstDeb = async (deb: string, folder: string): Promise<string> => {
-  const tree = join(folder, 'first');
-  await must(['dpkg-deb', '--raw-extract', deb, tree], slow);
-  const control = join(tree, 'DEBIAN/control');
-  writeFileSync(control, readFileSync(control, 'utf8').replace(/^Version: .*$/m, 'Version: 0.1.0'));
-  for (const script of ['preinst', 'prerm', 'postrm']) rmSync(join(tree, 'DEBIAN', script));
-  writeFileSync(join(tree, 'DEBIAN/postinst'), restart);
-  const first = join(folder, 'hostkeel-first.deb');
-  await must(['dpkg-deb', '--root-owner-group', '-Znone', '--build', tree, first], slow);
-  return first;
 };
 
 /** A version that follows the one that is installed below `root`. */

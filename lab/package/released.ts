@@ -1,6 +1,7 @@
 /** The package of an earlier release, built from this repository's history, and hosts that have it. */
-import { readdirSync, rmSync, symlinkSync } from 'node:fs';
+import { mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { nodePart } from '../../packaging/node.ts';
 import { cached } from '../bed/cache.ts';
 import {
   type Image,
@@ -17,7 +18,19 @@ import { forClusters } from '../image/baked.ts';
 import { buildOrchestratorDeb, orchestratorNeeds } from '../orchestrator/index.ts';
 import { makePackages, processor } from './packages.ts';
 
-/** It is bundled with the libraries that are installed now. A shallow clone lacks the commit. */
+/** Links to the libraries that are installed now, and this Node in the form in which releases up to 0.6.0 had theirs from npm. */
+const layModules = (modules: string): void => {
+  const name = `node-linux-${processor}`;
+  const { version, licence, text } = nodePart();
+  mkdirSync(join(modules, name, 'bin'), { recursive: true });
+  symlinkSync(process.execPath, join(modules, name, 'bin/node'));
+  writeFileSync(join(modules, name, 'package.json'), JSON.stringify({ name, version, license: licence }));
+  writeFileSync(join(modules, name, 'LICENSE'), text);
+  for (const entry of readdirSync(join(top, 'node_modules')).filter((one) => one !== name))
+    symlinkSync(join(top, 'node_modules', entry), join(modules, entry));
+};
+
+/** It has the libraries and the Node that are installed now. A shallow clone lacks the commit. */
 export const releasedDeb = async (commit: string): Promise<string> => {
   const folder = await cached({
     name: 'released',
@@ -26,7 +39,7 @@ export const releasedDeb = async (commit: string): Promise<string> => {
       const checkout = join(directory, 'checkout');
       await must(['git', 'clone', '--quiet', '--shared', '--no-checkout', top, checkout]);
       await must(['git', '-C', checkout, 'checkout', '--quiet', commit]);
-      symlinkSync(join(top, 'node_modules'), join(checkout, 'node_modules'));
+      layModules(join(checkout, 'node_modules'));
       await makePackages(checkout, ['deb'], { processor }, directory);
       rmSync(checkout, { recursive: true });
     },

@@ -1,4 +1,4 @@
-/** The environment of a user's shell. It knows the registry, and nothing of the npm script that runs the tests or of the pinned Node. */
+/** The environment of a user's shell. It knows the registry, and nothing of the npm script that runs the tests. */
 export const userEnvironment = {
   ...Object.fromEntries(
     Object.entries(process.env).filter(([name]) => !/^npm_(?!config_(registry|cache)$)/.test(name)),

@@ -6,7 +6,6 @@ import { join } from 'node:path';
 import { ensureBuild } from '../../build.ts';
 import { median } from '../measure.ts';
 import type { Options, Part, Result } from '../part.ts';
-import { pinnedNode } from '../pinned.ts';
 import { tableOf } from '../table.ts';
 
 const lengths = [1, 50, 100, 200, 400];
@@ -33,7 +32,7 @@ const measure = async ({ rounds }: Options): Promise<readonly Result[]> => {
   const folder = mkdtempSync(join(tmpdir(), 'hostkeel-chain-'));
   try {
     cpSync(await ensureBuild(), folder, { recursive: true });
-    cpSync(pinnedNode, join(folder, 'node'), { dereference: true });
+    cpSync(process.execPath, join(folder, 'node'), { dereference: true });
     const runs = Array.from({ length: Math.min(rounds, maxRounds) }, () =>
       lengths.map((n) => processorMs(folder, n)),
     );

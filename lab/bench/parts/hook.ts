@@ -22,11 +22,10 @@ const script = '/root/bench/hook.py';
 const parameter = '/orders/writer';
 const checkout = '/root/checkout';
 
-/** As `npm ci` and `npm run build` leave it. */
+/** As `npm run build` leaves it. The host has no Node in its PATH, so it gets one beside the programs. */
 const layCheckout = async (host: Host): Promise<void> => {
   cpSync(await ensureBuild(), join(host.root, checkout, 'dist'), { recursive: true });
-  const node = `${checkout}/node_modules/node-linux-${process.arch}/bin/node`;
-  await host.run(['install', '-D', agentNode, node]);
+  await host.run(['install', agentNode, `${checkout}/dist/node`]);
 };
 
 /** As short as it can be. Debian 12's clients do not know AWS_ENDPOINT_URL. */

@@ -1,8 +1,8 @@
 /** What a start costs: a light verb and the failover hook, through the launcher, against bare Node. */
 import { dirname, join } from 'node:path';
+import { withInstalled } from '../installed.ts';
 import { compare, comparisonTable } from '../measure.ts';
 import type { Options, Part, Result } from '../part.ts';
-import { pinnedNode, withInstalled } from '../pinned.ts';
 
 const measure = async ({ rounds }: Options): Promise<readonly Result[]> =>
   withInstalled((agent, scratch) => {
@@ -10,10 +10,10 @@ const measure = async ({ rounds }: Options): Promise<readonly Result[]> =>
     const program = join(dirname(agent), 'hook.cjs');
     const rows = compare(
       [
-        { name: 'bare Node, `node -e 0`', argv: [pinnedNode, '-e', '0'] },
+        { name: 'bare Node, `node -e 0`', argv: [process.execPath, '-e', '0'] },
         { name: '`agent version`', argv: [agent, 'version'] },
         { name: '`agent failover-hook`', argv: [agent, 'failover-hook', ...phase] },
-        { name: 'the same without the launcher', argv: [pinnedNode, program, ...phase] },
+        { name: 'the same without the launcher', argv: [process.execPath, program, ...phase] },
       ],
       rounds * 2,
     );

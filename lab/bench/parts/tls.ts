@@ -15,9 +15,9 @@ import { ensurePackages } from '../../apt.ts';
 import { step } from '../../bed/index.ts';
 import { must } from '../../bed/run.ts';
 import type { Burst, Rate } from '../commits-process.ts';
+import { withInstalled } from '../installed.ts';
 import { median, pairwise } from '../measure.ts';
 import type { Part } from '../part.ts';
-import { withInstalled } from '../pinned.ts';
 import { tableOf } from '../table.ts';
 import { byAgents, byPipe, fill } from './backup.ts';
 

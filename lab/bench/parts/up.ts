@@ -5,7 +5,6 @@ import { baseImage, createBed, type Host } from '../../bed/index.ts';
 import { ensureBuild } from '../../build.ts';
 import { median } from '../measure.ts';
 import type { Options, Part, Result } from '../part.ts';
-import { pinnedNode } from '../pinned.ts';
 import type { Sample, Sampled } from '../supervisors.ts';
 import { tableOf } from '../table.ts';
 
@@ -18,8 +17,8 @@ const equip = async (host: Host): Promise<void> => {
   const copy = (from: string, to: string): void =>
     cpSync(from, join(host.root, place, to), { recursive: true, dereference: true });
   copy(await ensureBuild(), 'hostkeel');
-  copy(pinnedNode, 'hostkeel/node');
-  copy(pinnedNode, 'node');
+  copy(process.execPath, 'hostkeel/node');
+  copy(process.execPath, 'node');
   copy(join(import.meta.dirname, '../supervisors.ts'), 'supervisors.mts');
   await host.run(['chmod', '-R', 'a+rX', place]);
   await host.run(['useradd', 'bench']);

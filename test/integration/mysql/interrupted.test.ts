@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { withInstalled } from '../../../lab/bench/pinned.ts';
+import { withInstalled } from '../../../lab/bench/installed.ts';
 import type { CopyProgress } from '../../../src/model/copy.ts';
 import { type Bundled, bundled } from '../../support/bundle/bundled.ts';
 import { configureBackups } from '../../support/data/configure.ts';

@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { top } from '../../../lab/bed/paths.ts';
 import { must } from '../../../lab/bed/run.ts';
-import { formerPages } from '../../../packaging/former-pages.ts';
 import { version } from '../../../packaging/programs.ts';
 import { userEnvironment } from '../../support/user-shell.ts';
 
@@ -58,7 +57,6 @@ it.each(ways)('installs %s', async (name, options, agent, folder) => {
   expect(await inShell([join(prefix, agent), 'version'], room)).toContain(process.versions.node);
   expect(readdirSync(join(prefix, folder, 'examples'))).toEqual(readdirSync(join(top, 'examples')));
   expect(readdirSync(join(prefix, folder, 'packaging/monitoring'))).toContain('alerts.yaml');
-  expect(readdirSync(join(prefix, folder, 'docs'))).toEqual(expect.arrayContaining(Object.keys(formerPages)));
-  expect(readdirSync(join(checkout, 'docs'))).toEqual(readdirSync(join(top, 'docs')));
+  expect(readdirSync(join(prefix, folder, 'docs'))).toEqual(readdirSync(join(top, 'docs')));
   expect(readdirSync(join(prefix, folder))).not.toContain('src');
 });

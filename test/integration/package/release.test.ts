@@ -4,8 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { ensurePackages } from '../../../lab/apt.ts';
-import { cacheRoot, top } from '../../../lab/bed/paths.ts';
+import { top } from '../../../lab/bed/paths.ts';
 import { must, run } from '../../../lab/bed/run.ts';
+import { nodeMirror } from '../../../lab/package/node-mirror.ts';
 import { stepOf, stepsOfPage } from '../../../lab/trial/page.ts';
 import { version } from '../../../packaging/programs.ts';
 import { userEnvironment } from '../../support/user-shell.ts';
@@ -15,7 +16,7 @@ const room = mkdtempSync(join(tmpdir(), 'hostkeel-release-'));
 const one = join(room, 'one');
 const other = join(room, 'deeper/other');
 const release = join(one, 'packages/release');
-const env = { ...userEnvironment, HOSTKEEL_CACHE: cacheRoot(), top, one, other, release };
+const env = { ...userEnvironment, NODEJS_ORG_MIRROR: await nodeMirror(), top, one, other, release };
 const typed = (commands: string, cwd = room) => ['bash', '-ec', `cd '${cwd}'\n${commands}`];
 const type = (commands: string, cwd?: string) => must(typed(commands, cwd), { env, timeoutMs });
 
@@ -41,6 +42,21 @@ it('refuses a checkout that differs from its commit, and an unknown format', asy
     stderr: expect.stringContaining('--arch amd64: choose from x64, arm64'),
   });
   expect(existsSync(join(one, 'packages'))).toBe(false);
+});
+
+it("without the other processor's Node, there is no release, and packages only for this machine", {
+  timeout: timeoutMs,
+}, async () => {
+  const offline = (commands: string) =>
+    run(typed(commands, one), { env: { ...env, NODEJS_ORG_MIRROR: room }, timeoutMs });
+  const remedy = expect.stringContaining('Remedy: set NODEJS_ORG_MIRROR');
+  expect(await offline('npm run release')).toMatchObject({ code: 69, stderr: remedy });
+  const out = join(room, 'offline');
+  expect(await offline(`npm run package -- --format deb --uncompressed --out '${out}'`)).toMatchObject({
+    code: 0,
+    stderr: remedy,
+  });
+  expect(readdirSync(out).filter((name) => name.endsWith('.deb'))).toHaveLength(1);
 });
 
 it('makes the packages for both processors, their bills, the tarball and the checksums', {

@@ -39,7 +39,7 @@ const command = (
   return [program, rest];
 };
 
-/** The pinned Node runs it; the launcher looks for one beside itself, which a build alone does not have. `prefix` goes before Node. */
+/** This Node runs it; the launcher looks for one beside itself, which a build alone does not have. `prefix` goes before Node. */
 export const bundled = async (prefix: readonly string[] = []): Promise<Bundled> => {
   const dist = await ensureBuild();
   const directory = folderInMemory('hostkeel-bundle-');

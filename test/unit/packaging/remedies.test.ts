@@ -3,7 +3,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { formerPages } from '../../../packaging/former-pages.ts';
 import { docsBeside, docsFolder } from '../../../src/model/remedies.ts';
 import { sources, textOf, top } from '../../support/architecture/graph.ts';
 import { readTexts, type Text } from '../../support/architecture/texts.ts';
@@ -53,10 +52,9 @@ describe('pages in messages', () => {
     expect(docsBeside('/usr/lib/hostkeel')).toBe(docsFolder);
   });
 
-  it('are in docs/, all of which the package installs, or at a former path that it keeps', () => {
+  it('are in docs/, all of which the package installs', () => {
     const named = sources().flatMap((file) => [...textOf(file).matchAll(/docPage\(([^)]*)\)/g)]);
-    const paths = named.map(([, name = '']) => `${name.replaceAll("'", '')}.md`);
-    const pages = paths.map((path) => `docs/${formerPages[path] ?? path}`);
+    const pages = named.map(([, name = '']) => `docs/${name.replaceAll("'", '')}.md`);
     expect(pages).toContain('docs/mysql/adopting.md');
     expect(pages.filter((page) => !existsSync(join(top, page)))).toEqual([]);
   });

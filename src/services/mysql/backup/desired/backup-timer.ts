@@ -99,7 +99,7 @@ const serviceText = ({
   what,
   verb,
   limit,
-}: TimerJob): string => `# Written by hostkeel: ${docPage('backups')}.
+}: TimerJob): string => `# Written by hostkeel: ${docPage('mysql/backups')}.
 [Unit]
 Description=${what} when it is this host's turn
 # Without the package nobody removes this.
@@ -110,7 +110,7 @@ Type=oneshot
 ExecStart=/usr/bin/agent ${verb}
 ${limit}${besideServer}`;
 
-const timerText = ({ due, timer }: TimerJob): string => `# Written by hostkeel: ${docPage('backups')}.
+const timerText = ({ due, timer }: TimerJob): string => `# Written by hostkeel: ${docPage('mysql/backups')}.
 [Unit]
 Description=look whether ${due}
 

@@ -1,10 +1,8 @@
-/** The Node that the agent runs on, and the launcher of a build as it is installed: beside its Node. */
+/** The launcher of a build as it is installed: beside its Node. */
 import { cpSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ensureBuild } from '../build.ts';
-
-export const pinnedNode = join(import.meta.dirname, `../../node_modules/node-linux-${process.arch}/bin/node`);
 
 /** Runs with the path of `agent` in a folder that is gone afterwards. */
 export const withInstalled = async <T>(
@@ -13,7 +11,7 @@ export const withInstalled = async <T>(
   const scratch = mkdtempSync(join(tmpdir(), 'hostkeel-bench-'));
   try {
     cpSync(await ensureBuild(), join(scratch, 'hostkeel'), { recursive: true });
-    symlinkSync(pinnedNode, join(scratch, 'hostkeel', 'node'));
+    symlinkSync(process.execPath, join(scratch, 'hostkeel', 'node'));
     return await run(join(scratch, 'hostkeel', 'agent'), scratch);
   } finally {
     rmSync(scratch, { recursive: true, force: true });
