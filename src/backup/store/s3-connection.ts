@@ -5,6 +5,7 @@ import type { BackupTarget } from '../../model/backup.ts';
 import { OperatorError, ProviderError } from '../../model/errors.ts';
 import type { Credential } from '../../model/secret.ts';
 import type { IamAction } from '../../providers/aws/actions.ts';
+import { credentialDefaultProvider } from '../../providers/aws/credentials.ts';
 import { type Environment, endpointOf } from '../../providers/aws/endpoint.ts';
 import { isTransient, toProviderError } from '../../providers/aws/errors.ts';
 import { agentsFor } from '../../providers/aws/proxy.ts';
@@ -53,6 +54,7 @@ export const connect = async ({ target, region, env, login, patience = usual }: 
   const client = new sdk.S3Client({
     region: found,
     followRegionRedirects: true,
+    credentialDefaultProvider,
     ...(login && { credentials: { accessKeyId: login.username, secretAccessKey: reveal([login.password]) } }),
     retryStrategy: retries,
     logger: silent,

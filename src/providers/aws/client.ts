@@ -3,6 +3,7 @@ import { withDeadline } from '../../lib/deadline.ts';
 import type { CallContext } from '../../model/call.ts';
 import { ProviderError } from '../../model/errors.ts';
 import type { IamAction } from './actions.ts';
+import { credentialDefaultProvider } from './credentials.ts';
 import { type Environment, endpointOf } from './endpoint.ts';
 import { toProviderError } from './errors.ts';
 import { agentsFor, proxyVariableOf } from './proxy.ts';
@@ -17,6 +18,7 @@ export const settingsFor = (region: string, maxAttempts: number, env: Environmen
   region,
   maxAttempts,
   retryMode: 'standard' as const,
+  credentialDefaultProvider,
   logger: silent,
   requestHandler: { ...attempt, ...agentsFor(env), throwOnRequestTimeout: true, logger: silent },
 });

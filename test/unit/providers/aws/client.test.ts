@@ -40,6 +40,7 @@ describe('the AWS clients', () => {
       [
         'auto-scaling',
         'cloudwatch',
+        'credentials',
         'dynamodb',
         'ebs',
         'ec2',
