@@ -138,3 +138,6 @@ export const defaultTerms: LeaseTerms = {
   marginMs: 500,
   drift: 0.001,
 };
+
+/** No holder has had longer terms. They apply to a holder that is unknown, and to a claim that records none. */
+export const longestTerms: HolderTerms = { leaseMs: 5_000, noticeMs: 2_000, closeMs: 2_500, staleMs: 2_000 };

@@ -88,7 +88,6 @@ export interface Reasons {
   readonly unfenced?: string;
   /** Why the newest configuration is not the one in force. */
   readonly refused?: string;
-  /** Absent: an older agent. */
   readonly configuration?: ConfigurationDetails | undefined;
 }
 
@@ -133,7 +132,7 @@ export interface PeerStatus {
   readonly incarnation: string;
   /**
    * The age of the report about the server, ms. 0 between cycles. During a cycle, the time since it last observed the
-   * server, or since the guard last found the server as reported. Absent: an older agent.
+   * server, or since the guard last found the server as reported. The listener adds it.
    */
   readonly ageMs?: number;
   /** Digest of the member list this agent sees; empty while it has none. */
@@ -148,7 +147,7 @@ export interface PeerStatus {
   readonly voters: number;
   /**
    * ms since the agent last answered a request to renew the lease of an epoch below its acknowledged one. Without such a
-   * request, ms since the agent started. Absent: an older agent.
+   * request, ms since the agent started. The listener adds it.
    */
   readonly lastProofMs?: number;
   /** Epochs of this host that the agent has fenced and will not reactivate. */
@@ -160,15 +159,15 @@ export interface PeerStatus {
   readonly failedSwitchover?: number;
   /** Absent: the agent takes no part in elections (the election rule in docs/internals/protocol.md). */
   readonly ballot?: Ballot;
-  /** The announced loss of this host. Absent: none, or an older agent. */
+  /** The announced loss of this host. */
   readonly notice?: Notice;
   /** Asked on this host before a switchover. */
   readonly inquiry?: Inquiry;
   /** The switchover that was ordered on this host, while it runs. */
   readonly switchover?: SwitchoverOrder;
-  /** The agent's follow-up actions for the newest epochs, without their details. Absent: none, or an older agent. */
+  /** The agent's follow-up actions for the newest epochs, without their details. */
   readonly effects?: EffectsRecord['epochs'];
-  /** Absent: an older agent, or its first cycle. */
+  /** Absent in the first cycle of an agent. */
   readonly keys?: KeysStatus;
   /** Absent: the host does not use a stored configuration. */
   readonly rollout?: RolloutStatus;
@@ -176,15 +175,15 @@ export interface PeerStatus {
   readonly volumes?: readonly VolumeStatus[];
   /** Absent in the first cycle of an agent. */
   readonly governor?: GovernorStatus;
-  /** Absent: an older agent. */
+  /** Absent until the agent knows its host's name. */
   readonly about?: HealthSummary;
-  /** Included only on request, and only in an encrypted answer. */
+  /** Included only on request. */
   readonly reasons?: Reasons;
-  /** The agent's copy of the alert log, which its reader decodes. Only in an encrypted answer that renews no lease. */
+  /** The agent's copy of the alert log, which its reader decodes. Only in an answer that renews no lease. */
   readonly alerts?: unknown;
-  /** The agent's copy of the event log, which its reader decodes. Included only on request, and only in an encrypted answer. */
+  /** The agent's copy of the event log, which its reader decodes. Included only on request. */
   readonly events?: unknown;
-  /** Included only on request, and only in an encrypted answer. Absent then: an agent that cannot be followed. */
+  /** Included only on request. `agent once` has none, and cannot be followed. */
   readonly news?: News;
   /** What the server is serving at this moment. Included only on request. */
   readonly serving?: Omit<Serving, 'because'>;

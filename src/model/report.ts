@@ -12,8 +12,8 @@ declare const written: unique symbol;
 export type Published = { readonly [written]?: true };
 
 /**
- * The age at which an agent's report about its server is ignored, ms: the fence wait of 0.4.0 (the lease rule). Had the agent been dead
- * that long, its server would be fenced by now. A hung agent's report counts as no answer.
+ * The age at which an agent's report about its server is ignored, ms. Had the agent been dead that long, its server would be
+ * fenced by now (the lease rule). A hung agent's report counts as no answer.
  */
 export const staleAfterMs = 7_000;
 

@@ -38,14 +38,14 @@ export interface ClaimEntry {
   /** UIDs that the raft leader listed as ended when this was claimed. */
   readonly recoveries: readonly string[];
   readonly reason: string;
-  /** The claim follows a takeover, which may have made the holder writable first. Release f010111 records that only in `reason`. */
+  /** The claim follows a takeover, which may have made the holder writable first. */
   readonly takeover?: boolean;
   /** With `takeover`: nobody asked for one. The old primary had failed, and was back read-only. It is only shown. */
   readonly unplanned?: true;
   /** The cluster began with existing data. The binary logs do not hold all of it, even if they look complete. */
   readonly adopted?: boolean;
-  /** The terms of the holder's lease, by which its successor waits. Release f010111 wrote none. */
-  readonly terms?: HolderTerms;
+  /** The terms of the holder's lease, by which its successor waits. */
+  readonly terms: HolderTerms;
   /** Only in the claims of a cluster that had no primary yet. */
   readonly origin?: Origin;
   /** The holder acknowledges a commit only after so many other voters have received it, for the whole epoch. */
@@ -99,7 +99,7 @@ export interface ActivationEntry {
   readonly v: 1;
   readonly epoch: number;
   readonly previousClosed: 'none' | 'ack' | 'gone' | 'lease';
-  /** Absent for a cluster's first primary, and in entries of releases up to 0.2.0. */
+  /** Absent for a cluster's first primary. In any other entry, its absence means that nothing was proved. */
   readonly handover?: Handover & HandoverPremises;
   /** If the claim `announces`, or commits wait for two replicas: what its holder had before its first write. */
   readonly position?: string;
@@ -139,7 +139,7 @@ export interface Ticket {
   readonly number: number;
   readonly instance: string;
   readonly unit: string;
-  /** For a restart that goes before all others. An older agent takes it for an ordinary ticket. */
+  /** For a restart that goes before all others. */
   readonly urgent?: true;
   /** `done` by its holder, or `void` because the holder is gone for good. Absent: the ticket is still outstanding. */
   readonly ended?: 'done' | 'void';

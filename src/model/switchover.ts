@@ -52,7 +52,7 @@ export interface Inquiry {
   readonly imminent?: true;
   /** Both agents disconnect the blocking clients. */
   readonly ends?: true;
-  /** The arbiter's takeover comes next. The primary answers once it has closed its clients' sessions; an older agent, at once. */
+  /** The arbiter's takeover comes next. The primary answers once it has closed its clients' sessions. */
   readonly closes?: true;
   /** The arbiter's takeover is running. Only the primary checks, and it interrupts the arbiter if the arbiter waits for a lock. */
   readonly begun?: true;

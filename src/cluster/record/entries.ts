@@ -3,6 +3,7 @@
  * Pure.
  */
 import { isFields, parseJson } from '../../lib/json.ts';
+import { longestTerms } from '../../model/lease.ts';
 import {
   type ActivationEntry,
   type ClaimEntry,
@@ -18,19 +19,20 @@ import {
 } from '../../model/roles.ts';
 import {
   isActivationEntry,
-  isClaimEntry,
   isOnce,
   isPause,
   isPauseLifted,
   isReturned,
   isServerId,
   isSlot,
+  isStoredClaim,
   isTicket,
   isTicketDone,
   isVoters,
   type PauseEntry,
   type PauseLiftedEntry,
   type ServerIdEntry,
+  type StoredClaim,
   type TicketDoneEntry,
   type TicketEntry,
 } from './shapes.ts';
@@ -59,10 +61,19 @@ const unrelated = (value: unknown): Decoded => ({
   kind: isFields(value) && value.v === 1 ? 'other' : 'foreign',
 });
 
+/** A stored claim may lack its terms, and may tell of a takeover only in its reason. */
+const claimOf = (stored: StoredClaim): ClaimEntry => ({
+  ...(/^(orphaned )?takeover from /.test(stored.reason) && { takeover: true }),
+  ...stored,
+  terms: stored.terms ?? longestTerms,
+});
+
 /** Decoders by kind of key. An entry whose number differs from the number in its key is not accepted. */
 const known: { readonly [kind: string]: (value: unknown, key: string) => Decoded } = {
   writer: (v, key) =>
-    isClaimEntry(v) && key === roleKeys.writer(v.epoch) ? { kind: 'writer', entry: v } : { kind: 'foreign' },
+    isStoredClaim(v) && key === roleKeys.writer(v.epoch)
+      ? { kind: 'writer', entry: claimOf(v) }
+      : { kind: 'foreign' },
   opened: (v, key) =>
     isActivationEntry(v) && key === roleKeys.opened(v.epoch)
       ? { kind: 'opened', entry: v }

@@ -38,14 +38,9 @@ export const lastActivated = (record: RoleRecord): ClaimEntry | undefined =>
 export const beganWithData = (record: RoleRecord | undefined): boolean =>
   record?.writers.some(({ adopted }) => adopted === true) ?? false;
 
-/** Whether a takeover may have made the holder writable before it claimed. Without the `takeover` field, `reason` decides. */
-export const isFromTakeover = ({ takeover, reason }: Pick<ClaimEntry, 'takeover' | 'reason'>): boolean =>
-  takeover ?? /^(orphaned )?takeover from /.test(reason);
-
 /** Whether the primary was moved on request, and not because it had failed. */
-export const isSwitchover = (
-  claim: Pick<ClaimEntry, 'takeover' | 'reason' | 'elected' | 'unplanned'>,
-): boolean => claim.elected === 'switchover' || (isFromTakeover(claim) && claim.unplanned !== true);
+export const isSwitchover = (claim: Pick<ClaimEntry, 'takeover' | 'elected' | 'unplanned'>): boolean =>
+  claim.elected === 'switchover' || (claim.takeover === true && claim.unplanned !== true);
 
 /** The newest activation that moved the primary to another host without a switchover. */
 export const lastFailover = (record: RoleRecord): ActivationEntry | undefined => {

@@ -1,6 +1,6 @@
 /** Reads from the role record what became of an old primary's commits (the rejoin rule in docs/internals/protocol.md). Pure. */
 import type { ClaimEntry, Holder, RoleRecord } from '../../model/roles.ts';
-import { activationOf, highestClaim, isFromTakeover, sameHolder } from './epochs.ts';
+import { activationOf, highestClaim, sameHolder } from './epochs.ts';
 
 /** A server's last epoch as the primary, and the epochs that were activated after it. */
 export interface Succession {
@@ -30,7 +30,7 @@ export const successionOf = (record: RoleRecord, holder: Holder): Succession | u
 export const isProved = (record: RoleRecord, { held, next, later }: Succession): boolean => {
   // A takeover may have made the server writable for an epoch that was never activated.
   const mayHaveWritten = record.writers.some(
-    (entry) => entry.epoch > held.epoch && sameHolder(entry.holder, held.holder) && isFromTakeover(entry),
+    (entry) => entry.epoch > held.epoch && sameHolder(entry.holder, held.holder) && entry.takeover === true,
   );
   const keptAll = ({ epoch, holder }: ClaimEntry, i: number): boolean =>
     activationOf(record, epoch)?.handover?.kind === 'complete' ||

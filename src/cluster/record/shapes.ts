@@ -19,6 +19,8 @@ export interface ServerIdEntry {
   readonly holder: Holder;
 }
 
+export type StoredClaim = Omit<ClaimEntry, 'terms'> & Partial<Pick<ClaimEntry, 'terms'>>;
+
 export type TicketEntry = Omit<Ticket, 'ended'> & { readonly v: 1 };
 export interface TicketDoneEntry {
   readonly v: 1;
@@ -60,8 +62,8 @@ const termsShape = z.object({
   named: z.optional(z.literal(true)),
 });
 
-/** Older agents do not write the optional fields. Extra fields come from a newer agent and are ignored. */
-export const isClaimEntry = entryGuard<ClaimEntry>({
+/** Extra fields come from a newer agent and are ignored. */
+export const isStoredClaim = entryGuard<StoredClaim>({
   epoch: count,
   holder,
   recoveryUid: line.nullable(),

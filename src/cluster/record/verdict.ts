@@ -39,14 +39,13 @@ const silenceOf = (old: string, fate: Fate): string =>
   })[fate];
 
 const whyUnproved = (handover: Handover | undefined, old: string): string => {
-  if (handover === undefined) return 'the agent that activated this epoch was too old to record the handover';
   const reasons = {
     async: `${old} did not always wait for a replica before it acknowledged a commit`,
     'given-up': 'an operator promoted the successor without a proof that it has every commit',
     takeover: 'a takeover made the successor writable without a proof that it has every commit',
   };
   return (
-    (handover.kind === 'unproved' && Object.hasOwn(reasons, handover.why) && reasons[handover.why]) ||
+    (handover?.kind === 'unproved' && Object.hasOwn(reasons, handover.why) && reasons[handover.why]) ||
     'the successor was not proved to have every commit'
   );
 };

@@ -6,7 +6,7 @@ export const raftReport = declareReport('Orchestrator', {
   token: field.text('names the running process, as its recoveries do'),
   orphans: field.list('the UIDs of recoveries whose process has ended'),
   admitsLaunching: field.flag(
-    'a new host can become a voter before its Auto Scaling group has it in service',
+    'always set: a new host can become a voter before its Auto Scaling group has it in service',
   ),
   vetoesSwitchover: field.flag('its configuration forbids a switchover while the cluster is paused'),
   https: field.boolean('the running process serves its API with TLS'),

@@ -33,7 +33,7 @@ export interface HoldInput {
   readonly replaced?: string | undefined;
   /** The agents elect when Orchestrator does not, so an aborted recovery leaves no dead primary in place. */
   readonly elects?: boolean;
-  /** This agent performs switchovers itself, as in a new cluster. There every recovery waits for it, in an async epoch too. */
+  /** This agent performs switchovers itself. Then every recovery waits for it, in an async epoch too. */
   readonly switchesOver?: boolean;
   /** The agents are ordered to move this epoch's primary. */
   readonly isOrdered?: boolean;

@@ -22,7 +22,7 @@ export const noStoreOf = ({ at, roles }: Pick<Seen, 'at' | 'roles'>): ServerRepo
   return at.mono - (roles.since ?? at.mono) >= objectionMs ? 'lasting' : 'brief';
 };
 
-/** Whether every voter that answers lacks the store, and they are a majority. An agent of an earlier release never says so. */
+/** Whether every voter that answers lacks the store, and they are a majority. */
 export const isStoreOut = (seen: Seen, self: string, least: 'brief' | 'lasting' = 'brief'): boolean => {
   const record = lastKnown(seen.roles)?.value;
   const voters = (record && newestVoters(record)?.members) ?? [];

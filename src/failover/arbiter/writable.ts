@@ -3,7 +3,7 @@
  * docs/internals/protocol.md). Pure.
  */
 
-import { activationOf, isFromTakeover, lastActivated, sameHolder } from '../../cluster/record/epochs.ts';
+import { activationOf, lastActivated, sameHolder } from '../../cluster/record/epochs.ts';
 import { newestVoters } from '../../cluster/voters/listed.ts';
 import type { ClaimEntry, RoleRecord } from '../../model/roles.ts';
 import { addressOf, isHere, nameAt } from '../role/address.ts';
@@ -121,7 +121,7 @@ export const withoutLease = (
   if (hasPromoted(input, top)) return [];
   // Its agent may have hung since the claim. Then the grace period limits the server, not the lease of its epoch.
   const taken = unfenced
-    .filter((entry) => isFromTakeover(entry) && activationOf(record, entry.epoch) === undefined)
+    .filter((entry) => entry.takeover === true && activationOf(record, entry.epoch) === undefined)
     .map(({ holder: { instance } }) => nameAt(input, addressOf(input, instance) ?? instance));
   return [...writableWithoutEpoch(input, record, top, claimed), ...taken];
 };

@@ -29,7 +29,7 @@ const epochOf = ({ roles }: BacklogInput['facts']) => {
   return { opened: record && lastActivated(record), voters: (record && newestVoters(record))?.members ?? [] };
 };
 
-/** The smallest first. An older agent measures nothing, so its server's lag stands in. */
+/** The smallest first. Until an agent has measured its backlog, its server's lag stands in. */
 export const successorBacklogs = ({
   facts,
   statuses,

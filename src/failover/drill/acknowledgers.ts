@@ -102,7 +102,6 @@ const acknowledgerOf = (reports: Reports, voter: Voter): Acknowledger => {
     if (isDown(status)) return say(false, 'its server does not answer');
     // A server that is too busy for its agent's login may still acknowledge.
     if (status.serving?.silent === 'slow') return say(undefined, 'its server does not answer in time');
-    if (reported.readOnly !== undefined) return say(undefined, 'its agent runs an older release');
     // An agent that has not polled its server yet publishes nothing of it.
     return streams || reported.dialect === undefined
       ? say(undefined, 'its agent has not polled its server yet', true)

@@ -35,7 +35,7 @@ export interface Backstop {
 
 type ServerPatch = ReportPatch<typeof serverReport>;
 
-/** The successor rule's input for a simulated server. An agent of an older release has no report, and takes no part in the rule. */
+/** The successor rule's input for a simulated server. One that does not answer has no report, and takes no part in the rule. */
 const durabilityOf = (
   { durability: report, inSync }: ServerReport,
   { closedEpochs }: PeerStatus,

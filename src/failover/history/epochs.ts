@@ -17,7 +17,7 @@ export interface EpochReport {
   readonly holder: string;
   readonly address?: string;
   readonly reason: string;
-  /** A takeover led to it. Absent where the entry does not say so (release f010111). */
+  /** A takeover led to it. */
   readonly takeover?: boolean;
   /** With `takeover`: nobody asked for one, and the old primary had failed. */
   readonly unplanned?: true;

@@ -13,7 +13,6 @@ import {
   canHelp,
   cannotAcknowledge,
   hasConfirmed,
-  hasOlderAgent,
   inSyncPatienceMs,
   isFit,
   isHandedOver,
@@ -60,7 +59,7 @@ const unfitVoters = (context: Context, before: UnfitSince): Unfit => {
 const mayShrink = (context: Context): boolean => {
   const { input, voters, acks } = context;
   const staying = voters.filter(({ instance, state }) => state === 'in-sync' && isFit(context, instance));
-  return (input.local.open || isPreparing(input)) && !hasOlderAgent(context) && staying.length >= acks;
+  return (input.local.open || isPreparing(input)) && staying.length >= acks;
 };
 
 /** In which direction the voters are to move. */
@@ -75,10 +74,9 @@ interface Aims {
 
 const aimsOf = (context: Context, unfit: Unfit): Aims => {
   const { input, voters, acks, replaced } = context;
-  const isMixed = hasOlderAgent(context);
   const isOverdue = (instance: string): boolean => (unfit.get(instance)?.due ?? Infinity) <= input.at.mono;
   // The lost primary is locked out while the replicas attach.
-  const isEarly = (instance: string): boolean => instance === replaced && isPreparing(input) && !isMixed;
+  const isEarly = (instance: string): boolean => instance === replaced && isPreparing(input);
   const toMute = voters.filter(
     ({ instance, state }) =>
       state === 'in-sync' && isOverdue(instance) && (mayShrink(context) || isEarly(instance)),
@@ -90,8 +88,7 @@ const aimsOf = (context: Context, unfit: Unfit): Aims => {
   );
   const helpers = usable.length < acks ? instancesOf(voters).filter((one) => canHelp(context, one)) : [];
   const toReturn = voters.filter(
-    ({ instance, state }) =>
-      state !== 'in-sync' && (isMixed || isFit(context, instance) || helpers.includes(instance)),
+    ({ instance, state }) => state !== 'in-sync' && (isFit(context, instance) || helpers.includes(instance)),
   );
   return { toMute: instancesOf(toMute), toReturn: instancesOf(toReturn), helpers };
 };

@@ -7,7 +7,7 @@ import { unionOf } from '../lossless/testimony.ts';
 import { freshServer, serverReport } from '../role/server-report.ts';
 import type { RoleInput } from '../role/types.ts';
 import { isTerminated, peerOf, recordStatusOf } from '../role/voters.ts';
-import { type InSyncSet, isOlderAgent } from './set.ts';
+import type { InSyncSet } from './set.ts';
 import type { SetVoter } from './voters.ts';
 
 export const inSyncPatienceMs = {
@@ -63,10 +63,6 @@ export const canHelp = (context: Context, instance: string): boolean => {
   return isReceiving && (!isPassive(context, instance) || inSync?.unfit === 'outdated');
 };
 
-/** An agent of a release without the set lets its server acknowledge unasked. */
-export const hasOlderAgent = ({ input, voters }: Context): boolean =>
-  voters.some(({ instance }) => isOlderAgent(freshServer(input, instance)));
-
 /** How long it may be unfit. Undefined for a replica whose agent alone is stopped, where no failover could do without that agent's vote. */
 export const patienceFor = ({ input, primary, list }: Context, instance: string): number | undefined => {
   const { status, isRefused, address = '' } = peerOf(input, instance) ?? {};
@@ -85,7 +81,7 @@ const notedBy = ({ input, set }: Context, instance: string) => {
   const report = serverReport.anyAge(status?.acknowledged === set.epoch ? status : undefined, input.service);
   const { epoch, number } = report.inSync?.set ?? {};
   const has = epoch === set.epoch && number === set.number;
-  return { has: has || isOlderAgent(report), confirms: has && report.inSync?.mute === true };
+  return { has, confirms: has && report.inSync?.mute === true };
 };
 
 /** Its agent has stored this version of the set, and has then seen that its server cannot acknowledge. */

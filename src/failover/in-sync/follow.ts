@@ -3,24 +3,18 @@ import { clusterStatuses, highestClaim, lastActivated } from '../../cluster/reco
 import { newestVoters } from '../../cluster/voters/listed.ts';
 import { lastKnown } from '../../model/reading.ts';
 import { awaitedVoters, type Memory } from '../role/lost-state.ts';
-import { freshServer, serverReport } from '../role/server-report.ts';
+import { serverReport } from '../role/server-report.ts';
 import type { RoleInput } from '../role/types.ts';
-import { everyVoter, type InSyncSet, isOlderAgent, keepsSet, newestSet } from './set.ts';
+import { type InSyncSet, keepsSet, newestSet } from './set.ts';
 
 type Input = Pick<RoleInput, 'peers' | 'service' | 'cluster' | 'incarnation' | 'roles'>;
 
-/** The newest that any agent has. The set of a primary whose agent was downgraded ends, because nothing enforces it. */
+/** The newest that any agent has. */
 export const setToKeep = (input: Input, noted: InSyncSet | undefined): InSyncSet | undefined => {
   const heard = clusterStatuses(input.peers, input.cluster, input.incarnation).map(
     (status) => serverReport.anyAge(status, input.service).inSync?.set,
   );
-  const set = newestSet([noted, ...heard]);
-  const record = lastKnown(input.roles)?.value;
-  const opened = record && lastActivated(record);
-  if (set === undefined || set.epoch !== opened?.epoch || set.muted.length === 0) return set;
-  return isOlderAgent(freshServer(input, opened.holder.instance))
-    ? { ...everyVoter(set.epoch, set.voters, set.number + 1), standIns: set.standIns }
-    : set;
+  return newestSet([noted, ...heard]);
 };
 
 /**
@@ -39,7 +33,7 @@ export const hasHeardSets = (input: Input, self: string, lostIn: number): boolea
       statuses.find((status) => status.instance === instance),
       input.service,
     );
-    if (keepsSet(report) || isOlderAgent(report)) return 'remembers';
+    if (keepsSet(report)) return 'remembers';
     return report.inSync === undefined ? 'silent' : 'forgot';
   };
   const isServing = highestClaim(record)?.epoch === opened.epoch;

@@ -6,7 +6,6 @@ import { peerStatus } from '../../model/peer.ts';
 import { lastKnown } from '../../model/reading.ts';
 import { isMoving } from '../election/outage.ts';
 import { serverIn, serverReport, serviceOf } from '../role/server-report.ts';
-import { isOlderAgent } from './set.ts';
 
 export type StopStep =
   | { readonly kind: 'wait' }
@@ -37,8 +36,6 @@ export const stopStep = (facts: Facts, since: number): StopStep => {
   const reportOf = (instance: string) => serverReport.anyAge(peerStatus(facts, instance), service);
   if (isMoving(facts) || reportOf(primary).readOnly !== false)
     return goNeeded('it stays in the in-sync set, because no primary takes writes');
-  if (voters.some((one) => isOlderAgent(reportOf(one))))
-    return goNeeded('it stays in the in-sync set, because an agent is of a release without that set');
   const staying = voters.filter((one) => {
     const { inSync, readOnly } = reportOf(one);
     return readOnly === true && inSync?.unfit === undefined && !muted.includes(one);

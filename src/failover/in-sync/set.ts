@@ -54,13 +54,7 @@ export type InSyncReport = Readonly<z.output<typeof inSyncShape>>;
 /** What an agent publishes, as far as the set rests on it. */
 export interface SetKeeper {
   readonly inSync?: InSyncReport | undefined;
-  readonly dialect?: string | undefined;
-  readonly server?: string | undefined;
 }
-
-/** Its agent is of a release without the set, and lets its server acknowledge unasked. */
-export const isOlderAgent = ({ inSync, dialect, server }: SetKeeper): boolean =>
-  inSync === undefined && (dialect ?? server) !== undefined;
 
 /** Its agent has every set that it has ever stored, or a newer one. */
 export const keepsSet = ({ inSync }: SetKeeper): boolean => inSync !== undefined && inSync.forgot !== true;
@@ -77,7 +71,7 @@ export const everyVoter = (epoch: number, voters: number, number = 0): InSyncSet
   standIns: [],
 });
 
-/** Two sets have one number only after the primary's agent has lost its notes or was downgraded. The wider one is safe. */
+/** Two sets have one number only after the primary's agent has lost its notes. The wider one is safe. */
 export const newestSet = (sets: readonly (InSyncSet | undefined)[]): InSyncSet | undefined =>
   sets
     .filter((set) => set !== undefined)
@@ -96,14 +90,12 @@ export const standsIn = (set: InSyncSet | undefined, epoch: number, instance: st
  * it, so any majority of this list or a neighboring one has that set.
  */
 export const outsideSet = (
-  { epoch, holder }: ClaimEntry,
+  { epoch }: ClaimEntry,
   list: VotersEntry | undefined,
   reportOf: (instance: string) => SetKeeper,
 ): readonly string[] => {
   const reports = (list?.members ?? []).map(({ instance }) => reportOf(instance));
   const set = newestSet(reports.map(({ inSync }) => inSync?.set));
   if (list === undefined || set?.epoch !== epoch || Math.abs(set.voters - list.number) > 1) return [];
-  const keepers = reports.filter(keepsSet);
-  if (keepers.length < quorumOf(list.members.length) || isOlderAgent(reportOf(holder.instance))) return [];
-  return set.out.filter((instance) => !isOlderAgent(reportOf(instance)));
+  return reports.filter(keepsSet).length < quorumOf(list.members.length) ? [] : set.out;
 };

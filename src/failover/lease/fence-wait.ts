@@ -4,13 +4,14 @@
  */
 
 import { lastActivated, sameHolder } from '../../cluster/record/epochs.ts';
+import { defaultTerms, longestTerms } from '../../model/lease.ts';
 import type { ActivationEntry, ClaimEntry, RoleRecord } from '../../model/roles.ts';
 import { arbiter } from '../arbiter/rules.ts';
 import { addressOf, nameAt } from '../role/address.ts';
 import { freshServer } from '../role/server-report.ts';
 import { type RoleInput, takeoverGraceMs } from '../role/types.ts';
 import { isOff, recordStatusOf } from '../role/voters.ts';
-import { fenceEnd, formerTerms, termsOf } from './terms.ts';
+import { fenceEnd, termsOf } from './terms.ts';
 
 export interface FenceWait {
   /** From this monotonic instant on, no other server is writable. */
@@ -67,7 +68,7 @@ const unread = (record: RoleRecord, below: number): readonly string[] => {
 };
 
 /**
- * When the last of the holders' leases expires, each by its holder's own terms. An unknown entry gets the longest terms.
+ * When the last of the holders' leases expires, each by its holder's own terms.
  * `lastProof`: the last time that a voter renewed a lease. It bounds a lease only if voters are the only source of renewals, and
  * the holder names its epoch when it asks for one.
  */
@@ -79,8 +80,8 @@ export const leasesOver = (
 ): number =>
   Math.max(
     ...holders.map((entry) => {
-      const isBounded = roleStore === 'ssm' && entry.terms?.named === true;
-      return fenceEnd(isBounded ? Math.min(claimed, lastProof) : claimed, termsOf(entry, roleStore));
+      const isBounded = roleStore === 'ssm' && entry.terms.named === true;
+      return fenceEnd(isBounded ? Math.min(claimed, lastProof) : claimed, termsOf(entry));
     }),
   );
 
@@ -102,9 +103,8 @@ export const fenceWaitOf = (
   const unproved = [...open.map(nameOf), ...unseen];
   const graced = arbiter.withoutLease(input, record, top, open, claimed);
   if (graced.length > 0) {
-    // The version of the agent that enforces that grace period is unknown, so use the longest terms.
-    const { closeMs, marginMs } = formerTerms;
-    const until = claimed + takeoverGraceMs + closeMs + marginMs;
+    // No claim records the terms of the agent that enforces that grace period.
+    const until = claimed + takeoverGraceMs + longestTerms.closeMs + defaultTerms.marginMs;
     return { until, previousClosed: 'lease', unproved: [...new Set([...unproved, ...graced])] };
   }
   if (unproved.length === 0) {
@@ -112,6 +112,7 @@ export const fenceWaitOf = (
     return { until: claimed, previousClosed, unproved };
   }
   if (arbiter.hasPromoted(input, top)) return { until: claimed, previousClosed: 'none', unproved };
-  const until = leasesOver(input, [...open, ...unseen.map(() => ({}))], claimed, input.claimed?.lastProof);
+  const holders = [...open, ...unseen.map(() => ({ terms: longestTerms }))];
+  const until = leasesOver(input, holders, claimed, input.claimed?.lastProof);
   return { until, previousClosed: 'lease', unproved };
 };

@@ -2,7 +2,6 @@
  * The timing of the lease and the fence wait, in ms (the lease rule in docs/internals/protocol.md). All instants are from one host's
  * monotonic clock; instants of different hosts are never compared. Pure.
  */
-import type { RolesConfig } from '../../model/config.ts';
 import type { LeaseTerms } from '../../model/lease.ts';
 import { defaultTerms, enforcement } from '../../model/lease.ts';
 import type { ClaimEntry, HolderTerms } from '../../model/roles.ts';
@@ -13,24 +12,8 @@ export const holderTerms = (): HolderTerms => {
   return { leaseMs, noticeMs, closeMs, staleMs, named: true };
 };
 
-/**
- * The terms of release f010111, whose entries record none. That release accepts SSM readings for a renewal if they are at most
- * `staleMs` old.
- */
-export const formerTerms: LeaseTerms = {
-  ...defaultTerms,
-  leaseMs: 5_000,
-  noticeMs: 2_000,
-  closeMs: 2_000,
-  staleMs: 2_000,
-  marginMs: 1_000,
-};
-
 /** The terms by which a successor waits for the holder of this epoch. */
-export const termsOf = ({ terms }: Pick<ClaimEntry, 'terms'>, store: RolesConfig['provider']): LeaseTerms => {
-  if (terms !== undefined) return { ...defaultTerms, ...terms };
-  return store === 'dynamodb' ? { ...formerTerms, staleMs: 0 } : formerTerms;
-};
+export const termsOf = ({ terms }: Pick<ClaimEntry, 'terms'>): LeaseTerms => ({ ...defaultTerms, ...terms });
 
 /** When a renewed lease expires. `t0` is the instant before the renewal was requested. */
 export const leaseEnd = (t0: number, terms: LeaseTerms): number => t0 + terms.leaseMs;

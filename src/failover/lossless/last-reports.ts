@@ -18,7 +18,7 @@ export const keepReports = (
   record: RoleRecord,
   opened: ClaimEntry,
 ): LastReports => {
-  const fencedAt = fenceEnd(input.askedAt, termsOf(opened, 'ssm'));
+  const fencedAt = fenceEnd(input.askedAt, termsOf(opened));
   const heard = input.peers.flatMap(({ instance, status }): (readonly [string, LastReport])[] => {
     const earlier = before[instance]?.witness.epoch === opened.epoch ? before[instance] : undefined;
     const kept = earlier === undefined ? [] : [[instance, earlier] as const];
@@ -53,10 +53,10 @@ export const mayHaveSuccessor = (input: RoleInput, record: RoleRecord, opened: C
  */
 const wasFenced = ({ roleStore, claimed, firstClaim }: RoleInput, opened: ClaimEntry, at: number): boolean =>
   roleStore === 'ssm' &&
-  opened.terms?.named === true &&
+  opened.terms.named === true &&
   (claimed === undefined ||
     [claimed, firstClaim ?? claimed].some(
-      ({ lastProof, mono }) => at >= fenceEnd(lastProof ?? mono, termsOf(opened, roleStore)),
+      ({ lastProof, mono }) => at >= fenceEnd(lastProof ?? mono, termsOf(opened)),
     ));
 
 /** The last report of a voter that no longer answers, if it has acknowledged no commit since. */

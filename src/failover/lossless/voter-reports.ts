@@ -18,6 +18,7 @@ import { unionOf } from './testimony.ts';
 /** What a voter's agent reports about its server. Only `voter` is set if the agent does not answer. */
 export interface VoterReport extends SetKeeper {
   readonly voter: Voter;
+  readonly server?: string | undefined;
   readonly version?: string | undefined;
   readonly readOnly?: boolean | undefined;
   readonly executed?: string | undefined;
@@ -157,7 +158,7 @@ export const abstainersOf = (
   return replicas.filter((one) => one.isOut === true || abstains(one)).map(({ voter }) => voter);
 };
 
-/** The primary is read-only, and no client is left that could write all the same. Older agents do not report the latter. */
+/** The primary is read-only, and no client is left that could write all the same. One that has shut down has no `durability`. */
 export const isFenced = (primary: VoterReport | undefined, epoch: number): boolean =>
   primary?.readOnly === true && (primary.durability === undefined || primary.durability.fenced === epoch);
 

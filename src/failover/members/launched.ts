@@ -7,13 +7,11 @@ import type { HookCondition } from '../../cluster/lifecycle/hook-wait.ts';
 import { nameOfVoter } from '../../cluster/members/digest.ts';
 import { expectedMembers } from '../../cluster/members/expected.ts';
 import { activationOf, highestClaim } from '../../cluster/record/epochs.ts';
-import { raftReport } from '../../cluster/reports/raft.ts';
 import { addressOf, newestVoters } from '../../cluster/voters/listed.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import type { Facts } from '../../model/facts.ts';
 import { isDiskWorking } from '../../model/overview.ts';
 import type { PeerStatus } from '../../model/peer.ts';
-import { peerStatus } from '../../model/peer.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { ClaimEntry, VotersEntry } from '../../model/roles.ts';
 import { diskReport } from '../disk/report.ts';
@@ -41,14 +39,6 @@ const behind = (facts: Seen, top: ClaimEntry, own: PeerStatus): string | undefin
   if (reported.lagSeconds === undefined) return 'its replication does not run';
   return reported.lagSeconds <= successorLagSeconds ? undefined : `it is ${reported.lagSeconds} s behind`;
 };
-
-/** Whether the voters' agents give a vote to a launching host. Older versions require the host to be in service. */
-const admitsLaunching = (facts: Seen, { members }: VotersEntry): boolean =>
-  members.every(({ instance }) =>
-    raftReport
-      .ofEach(peerStatus(facts, instance)?.services)
-      .every((report) => report.raft === undefined || report.admitsLaunching),
-  );
 
 /** Whether the list of voters has a free place, now or once the leaving and gone voters are removed. */
 const isPlaceFree = (facts: Seen, list: VotersEntry, expected: ClusterConfig['expected']): boolean => {
@@ -80,7 +70,7 @@ export const launchCondition = (
   const why = behind(facts, top, own);
   if (why !== undefined) return { until: followsUntil, for: [top.holder.instance], because: why };
   if (list.members.some(({ instance }) => instance === own.instance)) return healthCondition(own);
-  if (!isPlaceFree(facts, list, expected) || !admitsLaunching(facts, list)) return undefined;
+  if (!isPlaceFree(facts, list, expected)) return undefined;
   return {
     until: 'this host has a vote',
     for: list.members.map(nameOfVoter),

@@ -36,9 +36,7 @@ export const serverReport = declareReport('A replicated database server', {
       'what its applier has left once nothing more arrives, with an estimate or for how long it has stood still',
     ),
   durability: durabilityShape.describe('its part in durable commits; absent if it does not answer'),
-  inSync: inSyncShape.describe(
-    'its part in the in-sync set; absent: an older agent, which acknowledges unasked',
-  ),
+  inSync: inSyncShape.describe('its part in the in-sync set'),
   port: field.number('the port of the server'),
   elects: z
     .enum(['first', 'backstop'])

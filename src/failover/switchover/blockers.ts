@@ -18,7 +18,7 @@ export const rollbacksReport = declareReport('A primary of MariaDB or MySQL befo
 });
 
 export interface Answers {
-  /** Both have answered. An agent of an earlier release never does. */
+  /** Both have answered. */
   readonly complete: boolean;
   readonly blockers: readonly Objection[];
   /** The successor has a backlog, which disconnecting a client would not clear. */

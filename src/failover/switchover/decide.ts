@@ -77,7 +77,7 @@ export const switchoverSnapshotOf = (
   };
 };
 
-/** The voters whose agents leave switchovers to Orchestrator: by their option, or because they are of an earlier release. */
+/** The voters whose agents leave switchovers to Orchestrator. */
 const forTakeover = (input: SwitchoverInput, service: string): readonly Voter[] => {
   const record = lastKnown(input.facts.roles)?.value;
   const statuses = statusesOf(input);
@@ -259,7 +259,7 @@ const byTheAgents = (snapshot: SwitchoverSnapshot, target: Voter, claim: string)
   ];
 };
 
-/** What an older cluster could have. */
+/** What `switchover: orchestrator` costs. */
 const withoutTakeover = (snapshot: SwitchoverSnapshot): readonly string[] =>
   !snapshot.byAgents && publishedOf(snapshot, snapshot.writer.instance).elects === 'backstop'
     ? [

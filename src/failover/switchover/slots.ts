@@ -20,7 +20,7 @@ export const slotDetailsReport = declareReport(
       )
       .default([])
       .describe(
-        "for each of `failoverSlots`: its database's OID, its plugin, the oldest WAL that it needs, and what its consumer has confirmed; an older agent has none",
+        "for each of `failoverSlots`: its database's OID, its plugin, the oldest WAL that it needs, and what its consumer has confirmed",
       ),
   },
 );
@@ -39,7 +39,7 @@ const isOfSameKind = (slot: SlotDetails, copy: SlotDetails): boolean =>
 export const isCurrentCopy = (slot: SlotDetails, copy: SlotDetails): boolean =>
   isOfSameKind(slot, copy) && BigInt(copy.slotProgress.confirmed) >= BigInt(slot.slotProgress.from);
 
-/** Where either agent is older, only the names can be compared. */
+/** The slots that have a copy of their name which does not fit. */
 const failing = (
   slots: readonly SlotDetails[],
   copies: readonly SlotDetails[],

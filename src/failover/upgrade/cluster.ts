@@ -157,8 +157,7 @@ export const gateFor = (
   const against = (host: UpgradeHost): string | undefined => {
     if (host.status?.state === 'busy') return 'it has its turn';
     if (!host.votes || (self.votes && self.passive)) return undefined;
-    if (host.answers && !hasOrder(order, host))
-      return 'its agent has not taken the order, as one of an earlier release never does';
+    if (host.answers && !hasOrder(order, host)) return 'its agent has not taken the order';
     return host.problem ?? (host.unsettled ? 'its agent has other work to finish' : undefined);
   };
   const host = hosts.find((one) => one !== self && against(one) !== undefined);

@@ -1,7 +1,9 @@
 /** What every role store promises (the record rule in docs/internals/protocol.md). */
+
 import { describe, expect, it } from 'vitest';
 import { encode } from '../../../src/cluster/record/entries.ts';
 import { createIfOurs } from '../../../src/engine/apply/create-entry.ts';
+import { holderTerms } from '../../../src/failover/lease/terms.ts';
 import type { ClaimEntry } from '../../../src/model/roles.ts';
 import type { RoleStore } from '../../../src/providers/role-store/port.ts';
 import { type Harness, shared } from '../../support/contract/harness.ts';
@@ -28,6 +30,7 @@ export const claim = (instance: string, more: Partial<ClaimEntry> = {}): ClaimEn
   recoveryUid: null,
   recoveries: [],
   reason: 'first epoch',
+  terms: holderTerms(),
   baseGtid: '',
   voters: 1,
   at: '2026-01-02T03:04:05.000Z',

@@ -1,4 +1,5 @@
 /** What the agent beside raft's leader does: host 1 leads, epoch 1 was its own, epoch 2 is host 2's and active. */
+import { holderTerms } from '../../../src/failover/lease/terms.ts';
 import type { Facts } from '../../../src/model/facts.ts';
 import { known } from '../../../src/model/reading.ts';
 import type { ActivationEntry, ClaimEntry } from '../../../src/model/roles.ts';
@@ -19,6 +20,7 @@ export const epoch = (number: number, holder: number, more: Partial<ClaimEntry> 
   recoveryUid: null,
   recoveries: [],
   reason: 'test',
+  terms: holderTerms(),
   baseGtid: '',
   voters: 1,
   at: '2026-11-21T03:19:14.000Z',

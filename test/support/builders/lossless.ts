@@ -36,7 +36,7 @@ export const receiving = (gtids: string): DurabilityReport => ({
   received: { epoch: 1, gtids, final: false },
 });
 
-/** The agent of a read-only server. Without a report it is of an older release. */
+/** The agent of a read-only server. */
 export const told = (
   id: string,
   executed: string,

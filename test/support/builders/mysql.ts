@@ -3,6 +3,7 @@ import { digest } from '../../../src/cluster/members/digest.ts';
 import type { AgentConfig } from '../../../src/model/config.ts';
 import type { Facts } from '../../../src/model/facts.ts';
 import type { JsonObject } from '../../../src/model/json.ts';
+import { longestTerms } from '../../../src/model/lease.ts';
 import type { MemberList } from '../../../src/model/membership.ts';
 import type { PeerAnswer, PeerStatus } from '../../../src/model/peer.ts';
 import { known, type Reading, unknown } from '../../../src/model/reading.ts';
@@ -81,6 +82,7 @@ export const writerEntry = (epoch: number, instance: string, more: Partial<Claim
   recoveryUid: null,
   recoveries: [],
   reason: 'first epoch',
+  terms: longestTerms,
   baseGtid: '',
   voters: 1,
   at: '2026-01-01T00:09:30.000Z',

@@ -1,5 +1,7 @@
 /** Entries of the role store as agents write them. */
+
 import { encode } from '../../../src/cluster/record/entries.ts';
+import { holderTerms } from '../../../src/failover/lease/terms.ts';
 import type { StoreEntry } from '../../../src/providers/role-store/port.ts';
 
 export const longAgo = '2020-01-01T00:00:00.000Z';
@@ -20,6 +22,7 @@ export const writerEntry = (epoch: number, instance: string): StoreEntry =>
     recoveryUid: null,
     recoveries: [],
     reason: 'a recovery named it',
+    terms: holderTerms(),
     baseGtid: '',
     voters: 1,
     at: longAgo,

@@ -89,10 +89,10 @@ describe('the gate', () => {
     ['a lost host', 2, { isOff: true }],
     ['a host without the packages', 0, { fails: 'download' }],
     ['a failed backup', 1, { fails: 'backup' }],
-    ['an agent of an earlier release', 2, { isOlder: true }],
+    ['an agent that does not take the order', 2, { forgets: true }],
   ] as const)('stops no server beside %s', (_, at, change) => {
     const world = new World().order('upgrade', next);
-    if ('isOlder' in change)
+    if ('forgets' in change)
       Object.defineProperty(world.hosts[at], 'notes', { get: () => ({}), set: () => undefined });
     else Object.assign(world.hosts[at], change);
     expect(stepsOf(world.run(100))).toBe('');

@@ -1,13 +1,10 @@
 /** What an old primary of MySQL notes for the verdict on its failover. Pure. */
 
-import { newestVoters } from '../../../cluster/voters/listed.ts';
-import { originOf } from '../../../failover/lossless/origin.ts';
 import { serverReport } from '../../../failover/role/server-report.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { NoteWrites } from '../../../model/note.ts';
 import { peerStatus } from '../../../model/peer.ts';
 import { lastKnown } from '../../../model/reading.ts';
-import type { RoleRecord } from '../../../model/roles.ts';
 import type { DesiredStage, Want } from '../../../model/want.ts';
 import { awaitsReturn, returnedNote, returnedStages } from '../../common/replication/returned.ts';
 import { note } from '../desired/steps.ts';
@@ -78,17 +75,5 @@ export const findingWants = (context: RoleContext, returned: Returned): readonly
   return [note(stage, 'returned', { notes: findingNote(sourceOf(context), returned, errant) }, because)];
 };
 
-/** Release 0.2.0 ignores the entry, but from then on reads the whole record from SSM in every cycle. */
-const isUpgraded = (service: string, { identity, peers }: Facts, record: RoleRecord): boolean =>
-  originOf(record) !== undefined ||
-  (newestVoters(record)?.members ?? []).every(
-    ({ instance }) =>
-      instance === lastKnown(identity)?.value.instance ||
-      serverReport.anyAge(peers.find((peer) => peer.instance === instance)?.status, service).durability !==
-        undefined,
-  );
-
 export const findingStages = (service: string, facts: Facts): readonly DesiredStage[] =>
-  facts.roles.kind === 'known' && isUpgraded(service, facts, facts.roles.value)
-    ? returnedStages(service, facts)
-    : [];
+  facts.roles.kind === 'known' ? returnedStages(service, facts) : [];

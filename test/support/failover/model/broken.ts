@@ -69,6 +69,6 @@ export const broken: { readonly [rule: string]: Rules } = {
   'lease rule: absence from the list proves a writer closed': {
     ...shown(absentIsTerminated),
     // The shorter lease has nearly always ended by the claim.
-    isFormer: () => true,
+    isSlow: true,
   },
 };

@@ -18,7 +18,7 @@ import { stepMs, type World } from './world.ts';
 
 /** From the first fencing step to the last acknowledged write at most F. */
 export const startClosing = (world: World, host: Host, from: number): void => {
-  if (host.server.open) host.closesAt ??= from + world.chance.number(keptTerms(world, host).closeMs);
+  if (host.server.open) host.closesAt ??= from + world.chance.number(keptTerms(world).closeMs);
 };
 
 type Proof = 'higher' | 'none' | number;
@@ -93,8 +93,7 @@ export const guard = (world: World, host: Host): void => {
     return;
   }
   if (agent.alive) renew(world, host);
-  else if (world.rules.hasKeepers && !world.rules.isFormer?.(host) && world.now < agent.noticedAt)
-    standIn(world, host);
+  else if (world.rules.hasKeepers && world.now < agent.noticedAt) standIn(world, host);
   const { lease } = host;
   if (!leaseCloses) return;
   if (lease === undefined) {
@@ -107,7 +106,7 @@ export const guard = (world: World, host: Host): void => {
   // A dead agent is noticed; the fencing unit then waits for the lease's end. The watchdog expires W after that at the latest.
   const noticed = agent.alive
     ? 0
-    : Math.min(agent.noticedAt, trueOf(host, lease.end) + keptTerms(world, host).noticeMs);
+    : Math.min(agent.noticedAt, trueOf(host, lease.end) + keptTerms(world).noticeMs);
   if (monoOf(host, world.now) >= lease.end && world.now >= noticed)
     startClosing(world, host, Math.max(trueOf(host, lease.end), noticed));
 };

@@ -130,7 +130,7 @@ const votersOf = ({ id }: Host, entry: VotersEntry | undefined): RoleInput['vote
 export const lookOf = (world: World, host: Host, how?: 'asking'): RoleInput => {
   const { agent, disk } = host;
   const now = instant(world, host);
-  const listens = how === undefined && world.rules.isFormer?.(host) !== true;
+  const listens = how === undefined && !world.rules.isSlow;
   const read = rolesOf(world, host);
   const wasHolder = agent.record && highestClaim(agent.record.value)?.holder.instance === host.id;
   const told = listens ? lastAnswers(world, host, peersOf(world, host)) : undefined;

@@ -5,7 +5,6 @@ import { holderTerms } from '../../../../src/failover/lease/terms.ts';
 import type { PeerAnswer, PeerStatus } from '../../../../src/model/peer.ts';
 import type { HolderTerms, RoleRecord } from '../../../../src/model/roles.ts';
 import { decodeStatus } from '../../../../src/providers/peers/status.ts';
-import type { Host } from './host.ts';
 import type { World } from './world.ts';
 
 /** What the next version changes: a field more, or the format version of what it tells or writes. */
@@ -43,6 +42,6 @@ export const heard = (status: PeerStatus, change: Change): Pick<PeerAnswer, 'sta
   return 'v' in read ? { status: read } : read;
 };
 
-/** The terms by which this host ends its lease. */
-export const keptTerms = ({ rules }: World, host: Host): HolderTerms =>
-  rules.isFormer?.(host) ? { ...holderTerms(), noticeMs: 1_500, closeMs: 2_000 } : holderTerms();
+/** The terms by which the hosts end their leases. */
+export const keptTerms = ({ rules }: World): HolderTerms =>
+  rules.isSlow ? { ...holderTerms(), noticeMs: 1_500, closeMs: 2_000 } : holderTerms();

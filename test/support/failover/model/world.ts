@@ -53,8 +53,8 @@ export interface Rules {
   readonly heedsLostState: boolean;
   /** What becomes of the list of voters, and whether the one before counts (the record rule). */
   readonly voters: VotersRules;
-  /** The hosts that run 0.4.0: each pass asks the peers and the store, and a fence may take longer. */
-  readonly isFormer?: (host: Host) => boolean;
+  /** Each pass asks the peers and the store, and a fence may take longer. Some broken rules show only then. */
+  readonly isSlow?: true;
   /** A keeper renews the lease of an agent that hangs. */
   readonly hasKeepers?: true;
   /** Whether cycles restart replicas beside the roles' loop. */
@@ -116,7 +116,7 @@ export class World {
       JSON.stringify(
         writerEntry(1, 'i-1', {
           baseGtid: 'row',
-          terms: keptTerms(this, this.hosts[0] as Host),
+          terms: keptTerms(this),
           ...claim,
         }),
       ),

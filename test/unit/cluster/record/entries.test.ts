@@ -2,6 +2,7 @@ import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decodeRecord, encode } from '../../../../src/cluster/record/entries.ts';
 import { whyUnreadable } from '../../../../src/cluster/record/unreadable.ts';
+import { fenceEnd, holderTerms, termsOf } from '../../../../src/failover/lease/terms.ts';
 import { doubtOf } from '../../../../src/failover/role/acknowledge.ts';
 import type { ActivationEntry, ClaimEntry, VotersEntry } from '../../../../src/model/roles.ts';
 import { sealAt } from '../../../../src/providers/role-store/removable.ts';
@@ -15,6 +16,7 @@ const writer = (epoch: number, more: Partial<ClaimEntry> = {}): ClaimEntry => ({
   recoveryUid: null,
   recoveries: [],
   reason: 'first epoch',
+  terms: holderTerms(),
   baseGtid: '',
   voters: 1,
   at,
@@ -67,6 +69,30 @@ describe('decodeRecord', () => {
       pauses: [{ ...pause(2), lifted: true }, pause(10)],
       foreign: [],
     });
+  });
+
+  it.each([
+    ['takeover from i-2 (10.0.0.12)', {}, true],
+    ['orphaned takeover from i-2 (10.0.0.12)', {}, true],
+    ['recovery of i-2 (10.0.0.12)', {}, undefined],
+    ['takeover from i-2 (10.0.0.12)', { takeover: false }, false],
+  ])('completes a claim without terms whose reason is "%s", with %j', (reason, more, takeover) => {
+    const stored = {
+      v: 1,
+      epoch: 2,
+      holder,
+      recoveryUid: 'r',
+      recoveries: [],
+      reason,
+      baseGtid: '',
+      voters: 1,
+      at,
+    };
+    const { writers } = decodeRecord([{ key: 'writer/2', value: JSON.stringify({ ...stored, ...more }) }]);
+    expect(writers).toMatchObject([stored]);
+    expect(writers.map((claim) => [claim.takeover, claim.terms.named, fenceEnd(0, termsOf(claim))])).toEqual([
+      [takeover, undefined, 12_007],
+    ]);
   });
 
   it('is the same whatever the order of the entries', async () => {

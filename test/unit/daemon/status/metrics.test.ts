@@ -11,7 +11,6 @@ it.each([
   ["Orchestrator's recovery", 'i-3', { recoveryUid: 'u', takeover: false }, 4],
   ['a switchover', 'i-3', { elected: 'switchover' }, 2],
   ['a takeover', 'i-3', { recoveryUid: 'u', takeover: true }, 2],
-  ['a takeover of release f010111', 'i-3', { recoveryUid: 'u', reason: 'takeover from 10.0.0.2' }, 2],
   ['a new epoch of the same primary', 'i-2', {}, 2],
 ] as const)(
   'the last failover, after one, a claim that was never activated, and %s',

@@ -26,17 +26,17 @@ describe('following a peer', () => {
   beforeEach(() => void vi.useFakeTimers());
   afterEach(() => void vi.useRealTimers());
 
-  /** `isFormer`: its agent answers at once, and has no news. */
-  const following = async (isFormer = false) => {
+  /** `hasNoNews`: its agent answers at once, and has no news. */
+  const following = async (hasNoNews = false) => {
     const own = new OwnNews(clock);
     const world = { status: {} as Partial<PeerStatus>, isOff: false, requests: 0, news: 0, slowMs: 0 };
     const client: Peers = {
       async ask(_peers, _key, { after = '' }, { deadlineMs }) {
         world.requests += 1;
         const timeout = clock.sleep(deadlineMs);
-        const heldMs = isFormer ? 0 : await own.after(after, 'here');
+        const heldMs = hasNoNews ? 0 : await own.after(after, 'here');
         if (world.isOff) return timeout.then(() => [{ ...peer, because: 'no answer' }]);
-        const news = !isFormer && { news: { ...own.latest, heldMs } };
+        const news = !hasNoNews && { news: { ...own.latest, heldMs } };
         const status = fakeStatus(peer.instance, peer.address, { ...world.status, ...news });
         await clock.sleep(world.slowMs);
         return [{ ...peer, status }];
@@ -72,7 +72,7 @@ describe('following a peer', () => {
     expect([world.news, status()?.acknowledged]).toEqual([2, 2]);
   });
 
-  it('asks an agent of 0.4.0 once a second, and at once when it has woken this one', async () => {
+  it('asks an agent that has no news once a second, and at once when it has woken this one', async () => {
     const { world, reader, status } = await following(true);
     await vi.advanceTimersByTimeAsync(10 * holdMs);
     expect(world.requests).toBe(11);

@@ -112,7 +112,7 @@ describe('a takeover', () => {
     expect(word({ own: witness('a'), peers: [below] })).toBe('behind');
   });
 
-  it('in an async epoch waits only briefly for the clients to go, and not for an agent of an older release', () => {
+  it('in an async epoch waits only briefly for the clients to go, and not for a primary that has shut down', () => {
     expect(word({ record: asynchronous, peers: [told('i-1', 'a', report()), below] })).toBe('brief');
     expect(word({ record: asynchronous, peers: [told('i-1', 'a', undefined), below] })).toBe('go');
   });

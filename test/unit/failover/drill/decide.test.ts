@@ -81,10 +81,8 @@ describe('the loss of the primary', () => {
     expect(first?.actions).toEqual([{ name: 'dns', argv: ['/bin/dns', 'x'] }]);
   });
 
-  it('waits for the lease as long as the role store in use asks for', () => {
-    const waitOf = (roleStore: 'ssm' | 'dynamodb') =>
-      drill({}, { settings: { roleStore } }).cases[0]?.fence?.waitMs;
-    expect([waitOf('ssm'), waitOf('dynamodb')]).toEqual([12_007, 10_007]);
+  it('waits for the lease as long as the terms of its holder ask for', () => {
+    expect(drill({}).cases[0]?.fence?.waitMs).toBe(12_007);
   });
 
   it('has no fence wait with fast fencing', () => {

@@ -1,6 +1,8 @@
 /** What the agent tells of the record's epochs: with addresses, and with what this host did about each. */
+
 import { describe, expect, it } from 'vitest';
 import { epochsReport } from '../../../../src/failover/history/epochs.ts';
+import { holderTerms } from '../../../../src/failover/lease/terms.ts';
 import type { Facts } from '../../../../src/model/facts.ts';
 import { known, unknown } from '../../../../src/model/reading.ts';
 import type { RoleRecord } from '../../../../src/model/roles.ts';
@@ -17,6 +19,7 @@ const record: RoleRecord = {
       recoveryUid: 'u1',
       recoveries: [],
       reason: 'master',
+      terms: holderTerms(),
       baseGtid: '',
       voters: 1,
       at: '2026-01-02T03:00:00.000Z',

@@ -156,7 +156,7 @@ describe('an epoch', () => {
     const unreachable = { ...recovery, RECOVERY_UID: 'd0', FAILURE_TYPE: 'UnreachableMaster' };
     const [all] = groupFailovers([event(pastTen(500), 'detection', unreachable), ...hooks], [second]);
     expect(all?.timeline.find(({ what }) => what === 'lost')?.at).toBe(pastTen(2_000));
-    const planned = told({ ...second, recoveryUid, reason: 'takeover from i-1 (10.0.0.1)' });
+    const planned = told({ ...second, recoveryUid, takeover: true, reason: 'takeover from i-1 (10.0.0.1)' });
     expect(planned[1]).toMatch(/^\+0\.0s {2}claimed: /);
   });
 

@@ -1,15 +1,9 @@
 /** The arithmetic of the lease rule over clocks, drifts, pauses and delays: an old writer is silent before the new one opens. */
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import {
-  fenceEnd,
-  formerTerms,
-  lastAcknowledgement,
-  leaseEnd,
-  termsOf,
-} from '../../../../src/failover/lease/terms.ts';
+import { fenceEnd, lastAcknowledgement, leaseEnd, termsOf } from '../../../../src/failover/lease/terms.ts';
 import type { LeaseTerms } from '../../../../src/model/lease.ts';
-import { defaultTerms } from '../../../../src/model/lease.ts';
+import { defaultTerms, longestTerms } from '../../../../src/model/lease.ts';
 import { checkTerms } from '../../../support/failover/terms.ts';
 
 const ms = (max: number): fc.Arbitrary<number> => fc.double({ min: 0, max, noNaN: true });
@@ -30,7 +24,7 @@ const terms: fc.Arbitrary<LeaseTerms> = fc
 
 /** Shares of each bound that a history uses up, and how far the two clocks run apart. */
 const histories = fc.record({
-  terms: fc.oneof(fc.constantFrom(defaultTerms, formerTerms), terms),
+  terms: fc.oneof(fc.constantFrom(defaultTerms, termsOf({ terms: longestTerms })), terms),
   /** When the last proof was asked for, true ms before the last instant at which one could still succeed. */
   askedBefore: fc.oneof(fc.constant(0), ms(10_000)),
   fromStore: fc.boolean(),
@@ -69,10 +63,9 @@ describe('the fence wait', () => {
     );
   });
 
-  it('is 5 s with the default terms, and 12 or 10 s where an older release held the lease', () => {
+  it('is 5 s with the default terms, and 12 s with the longest', () => {
     expect(fenceEnd(0, defaultTerms)).toBe(5_003);
-    expect(fenceEnd(0, termsOf({}, 'ssm'))).toBe(12_007);
-    expect(fenceEnd(0, termsOf({}, 'dynamodb'))).toBe(10_007);
+    expect(fenceEnd(0, termsOf({ terms: longestTerms }))).toBe(12_007);
     expect(lastAcknowledgement(100, { ...defaultTerms, drift: 0 })).toBe(4_600);
   });
 });
@@ -118,6 +111,6 @@ describe('the terms', () => {
 
   it('hold as they are by default', () => {
     expect(checkTerms(defaultTerms)).toBeUndefined();
-    expect(checkTerms(formerTerms)).toBeUndefined();
+    expect(checkTerms(termsOf({ terms: longestTerms }))).toBeUndefined();
   });
 });

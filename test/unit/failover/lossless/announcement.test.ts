@@ -27,7 +27,7 @@ const claimed = { voters: [five], writers: [firstEpoch, second] };
 const opened = { ...claimed, opened: [by.openedEntry(1), { ...by.openedEntry(2), position: 'a,b' }] };
 const election = { elects: 'first', hasSeenPrimary: true } as const;
 
-/** `announced`: undefined for an older agent. */
+/** `announced`: undefined for an agent that keeps no count. */
 const voter = (
   id: string,
   acknowledged: number,
@@ -67,7 +67,7 @@ describe('the announcement', () => {
   it.each([
     ['has not heard it from a holder that waits', { heard: 1 }, voter('i-2', 2, 1), 1],
     ['hears it from the holder', { heard: 1 }, voter('i-2', 2, 2), 2],
-    ['assumes it of a holder whose agent was downgraded', { heard: 1 }, voter('i-2', 2), 2],
+    ['assumes it of a holder whose agent keeps no count', { heard: 1 }, voter('i-2', 2), 2],
     ['assumes it after its own restart', undefined, voter('i-2', 2, 1), 2],
   ])('a voter %s', (_, before, holder, heard) => {
     expect(track('i-3', before, [holder])).toEqual({ heard });

@@ -1,7 +1,6 @@
 /** When a new host may count as in service: it has the data, and a vote where one is free. */
 import { describe, expect, it } from 'vitest';
 import { isCopyAdvancing, launchCondition } from '../../../../src/failover/members/launched.ts';
-import type { JsonObject } from '../../../../src/model/json.ts';
 import type { PeerStatus } from '../../../../src/model/peer.ts';
 import { comes, type Given, leaves, seenBy } from '../../../support/builders/leaving.ts';
 import { answer, list, member, members, status } from '../../../support/membership/build.ts';
@@ -51,18 +50,6 @@ describe('a new host', () => {
     expect(open({ voters: [1, 2, 4] })).toBeUndefined();
     const busy = told({}, { governor: { well: false, wants: [] } });
     expect(open({ voters: [1, 2, 4] }, busy)).toBe('everything on this host runs and is settled');
-  });
-
-  it('does not wait for a vote that agents of an earlier version give only to who is in service', () => {
-    const facts = seenBy({ self: 4, members: [comes(4)], voters: [1, 2] });
-    const peers = (raft: JsonObject) => [
-      answer(2, list(members(1)), { services: { orchestrator: { raft: { known: true }, ...raft } } }),
-    ];
-    expect(launchCondition({ ...facts, peers: peers({}) }, cluster, told({}))).toBeUndefined();
-    const newer = peers({ admitsLaunching: true });
-    expect(launchCondition({ ...facts, peers: newer }, cluster, told({}))?.until).toBe(
-      'this host has a vote',
-    );
   });
 });
 

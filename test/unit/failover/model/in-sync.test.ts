@@ -18,7 +18,6 @@ import { inEach, times } from '../../../support/failover/model/runs.ts';
 type Histories = fc.Arbitrary<CommitHistory>;
 
 const postgresql = { dialect: 'postgresql', elects: 'first' } as const;
-const releases = ['agent is downgraded', 'agent is upgraded'] as const;
 
 describe('a cluster with the in-sync set', { timeout: 120_000 * times }, () => {
   it.each<[string, Histories]>([
@@ -63,8 +62,6 @@ describe('a cluster with the in-sync set', { timeout: 120_000 * times }, () => {
       6,
     ],
     ['7 hosts', comingsAndGoings({ count: 7, elects: 'first' }), 6],
-    ['3 hosts of two releases', comingsAndGoings({ count: 3 }, releases), 20],
-    ['5 hosts of two releases', comingsAndGoings({ count: 5, elects: 'first' }, releases), 10],
     ['3 PostgreSQL hosts', comingsAndGoings({ count: 3, ...postgresql }), 15],
     ['5 PostgreSQL hosts', comingsAndGoings({ count: 5, ...postgresql }), 8],
   ])(

@@ -35,7 +35,7 @@ describe('promotions in the model', () => {
   const anyAge: Rules = {
     ...houseRules,
     // Only the longer lease outlasts a stop and a start.
-    isFormer: () => true,
+    isSlow: true,
     decide: (input) =>
       houseRules.decide(
         input.members.kind === 'known' ? { ...input, members: known(input.members.value, input.at) } : input,

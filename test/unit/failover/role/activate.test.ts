@@ -1,10 +1,10 @@
 /** When the holder of the highest epoch opens (the opening, lease, store-outage and fast-fencing rules in docs/internals/protocol.md). */
 import { describe, expect, it } from 'vitest';
-import { fenceEnd, formerTerms, holderTerms, termsOf } from '../../../../src/failover/lease/terms.ts';
+import { fenceEnd, holderTerms, termsOf } from '../../../../src/failover/lease/terms.ts';
 import { decideRole } from '../../../../src/failover/role/decide.ts';
 import { type LocalServer, type RoleInput, takeoverGraceMs } from '../../../../src/failover/role/types.ts';
 import type { ArbiterView, SeenRecovery } from '../../../../src/model/arbiter.ts';
-import { defaultTerms } from '../../../../src/model/lease.ts';
+import { defaultTerms, longestTerms } from '../../../../src/model/lease.ts';
 import type { MemberList } from '../../../../src/model/membership.ts';
 import type { PeerAnswer } from '../../../../src/model/peer.ts';
 import { known, unknown } from '../../../../src/model/reading.ts';
@@ -20,7 +20,8 @@ const openedRecord: Partial<RoleRecord> = {
   ...claimedRecord,
   opened: [by.openedEntry(1), by.openedEntry(2)],
 };
-const over = by.now.mono - fenceEnd(0, formerTerms);
+const longest = termsOf({ terms: longestTerms });
+const over = by.now.mono - fenceEnd(0, longest);
 const holder = (id: string) => ({ instance: id, server: by.serverOf(id) });
 const acked = { acknowledged: 2, voters: 1 };
 const third = by.peer('i-3', acked, { readOnly: true });
@@ -91,7 +92,7 @@ describe('a claimed epoch', () => {
     const roles = known(by.record(claimedRecord), { ...by.now, mono: by.now.mono - 1 });
     const anew = { kind: 'wait', until: 'epoch 2 is confirmed again as the highest' };
     const roleStore = 'dynamodb';
-    const claimed = { epoch: 2, mono: by.now.mono - fenceEnd(0, termsOf({}, roleStore)) };
+    const claimed = { epoch: 2, mono: over };
     expect(decide({ input: { roles, roleStore, claimed } })).toMatchObject(anew);
     const earlier = arbiter([], [], roles.at);
     const input = { roles, roleStore, claimed: { epoch: 2, mono: over - 1 }, arbiter: earlier } as const;
@@ -135,26 +136,22 @@ describe('the fence wait', () => {
     expect(opened({ peers: told({}), input: just })).toMatchObject({ previousClosed: 'ack' });
   });
 
-  it('is as long as the older primary’s entry says; one without terms renewed its lease by SSM, too', () => {
+  it('is as long as the older primary’s entry says', () => {
     const due = (roleStore: RoleInput['roleStore'], more: Partial<ClaimEntry> = {}) => {
       const writers = [by.writerEntry(1, 'i-1', more), by.writerEntry(2, 'i-2', { recoveryUid: 'r1' })];
       const decision = decide({ record: { ...claimedRecord, writers }, input: { ...just, roleStore } });
       return decision.kind === 'wait' && decision.due !== undefined ? decision.due - by.now.mono : undefined;
     };
-    expect([due('ssm'), due('dynamodb')]).toEqual([12_007, 10_007]);
+    expect([due('ssm'), due('dynamodb')]).toEqual([12_007, 12_007]);
     const terms = holderTerms();
     expect([due('ssm', { terms }), due('dynamodb', { terms })]).toEqual([5_003, 5_003]);
     expect(due('ssm', { terms: { ...terms, leaseMs: 4_000 } })).toBe(6_004);
-    // Those of 0.4.0.
     expect(due('ssm', { terms: { ...terms, noticeMs: 1_500, closeMs: 2_000 } })).toBe(7_005);
   });
 
   it('counts from a voter’s last renewal, if only voters renew and they know the epoch', () => {
     const due = (roleStore: RoleInput['roleStore'], terms: ClaimEntry['terms'], lastProof: number) => {
-      const writers = [
-        by.writerEntry(1, 'i-1', terms === undefined ? {} : { terms }),
-        by.writerEntry(2, 'i-2', { recoveryUid: 'r1' }),
-      ];
+      const writers = [by.writerEntry(1, 'i-1', { terms }), by.writerEntry(2, 'i-2', { recoveryUid: 'r1' })];
       const claimed = { epoch: 2, mono: by.now.mono, lastProof: by.now.mono + lastProof };
       const decision = decide({ record: { ...claimedRecord, writers }, input: { roleStore, claimed } });
       return decision.kind === 'wait' && decision.due !== undefined
@@ -167,7 +164,7 @@ describe('the fence wait', () => {
     expect(due('ssm', terms, -8_000)).toBe('create');
     expect(due('ssm', terms, 3_000)).toBe(5_003);
     expect([due('dynamodb', terms, -8_000), due('ssm', unnamed, -8_000)]).toEqual([5_003, 5_003]);
-    expect(due('ssm', undefined, -8_000)).toBe(12_007);
+    expect(due('ssm', longestTerms, -8_000)).toBe(12_007);
   });
 
   it('is skipped by that report at any age: it is on disk', () => {
@@ -265,7 +262,7 @@ describe('the fence wait', () => {
 
   it('covers the successor of an earlier recovery: a takeover may have made it writable without an epoch', () => {
     const named = arbiter([recovery('r1', 'i-1', 'i-2'), recovery('r0', 'i-1', 'i-3', { kind: 'takeover' })]);
-    const grace = takeoverGraceMs + formerTerms.closeMs + formerTerms.marginMs;
+    const grace = takeoverGraceMs + longest.closeMs + longest.marginMs;
     const waited = (ms: number, peers: readonly PeerAnswer[], more: Partial<RoleInput> = {}) =>
       decide({ peers, input: { arbiter: named, claimed: { epoch: 2, mono: by.now.mono - ms }, ...more } });
     const silentThird = [...told({}).slice(0, 1), by.silent('i-3')];
@@ -318,7 +315,7 @@ describe('the fence wait', () => {
   });
 
   it('is as long for a takeover’s successor that has claimed: its agent may have hung since', () => {
-    const grace = takeoverGraceMs + formerTerms.closeMs + formerTerms.marginMs;
+    const grace = takeoverGraceMs + longest.closeMs + longest.marginMs;
     const waited = (ms: number, reason: string, more: { readonly takeover?: boolean } = {}) => {
       const before = by.writerEntry(2, 'i-3', { reason, ...more });
       const record = { writers: [by.writerEntry(1, 'i-1'), before, by.writerEntry(3, 'i-2')] };
@@ -328,18 +325,17 @@ describe('the fence wait', () => {
       const peers = [by.peer('i-1', word), by.silent('i-3')];
       return decide({ record: { ...record, opened: [by.openedEntry(1)] }, peers, input });
     };
-    for (const reason of ['takeover from i-1 (10.0.0.1)', 'orphaned takeover from i-1 (10.0.0.1)']) {
-      expect(waited(grace - 1, reason)).toMatchObject({ kind: 'wait', for: ['i-3 (10.0.0.3)'] });
-      expect(waited(grace, reason).kind).toBe('create');
-    }
-    expect(waited(grace - 1, 'recovery of i-1 (10.0.0.1)').kind).toBe('create');
-    // The words are for people where the entry has a field for it.
-    expect(waited(grace - 1, 'in other words', { takeover: true }).kind).toBe('wait');
-    expect(waited(grace - 1, 'takeover from i-1 (10.0.0.1)', { takeover: false }).kind).toBe('create');
+    const takeover = { takeover: true };
+    expect(waited(grace - 1, 'a takeover', takeover)).toMatchObject({
+      kind: 'wait',
+      for: ['i-3 (10.0.0.3)'],
+    });
+    expect(waited(grace, 'a takeover', takeover).kind).toBe('create');
+    expect(waited(grace - 1, 'a recovery').kind).toBe('create');
   });
 
   it('is one lease again once that successor has activated its epoch', () => {
-    const before = by.writerEntry(2, 'i-3', { reason: 'takeover from i-1 (10.0.0.1)' });
+    const before = by.writerEntry(2, 'i-3', { takeover: true });
     const record = {
       writers: [by.writerEntry(1, 'i-1'), before, by.writerEntry(3, 'i-2')],
       opened: [by.openedEntry(1), by.openedEntry(2)],

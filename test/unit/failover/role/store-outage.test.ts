@@ -102,7 +102,7 @@ describe('the primary', () => {
   const chained = peer('i-3', { replicatesFrom: by.addressOf('i-2') });
 
   it.each([
-    ['a voter has the store, or is of an earlier release', [second, peer('i-3', { noStore: null })], 'wait'],
+    ['a voter has the store', [second, peer('i-3', { noStore: null })], 'wait'],
     ['a voter has only just lost the store', [second, peer('i-3', { noStore: 'brief' })], 'wait'],
     ['another server is writable', [second, peer('i-3', { readOnly: false })], 'wait'],
     ['no majority answers', [by.silent('i-2'), by.silent('i-3')], 'wait'],

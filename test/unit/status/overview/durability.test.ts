@@ -22,7 +22,6 @@ describe('the loss of a lossless primary', () => {
     ['it has not caught up since it restarted', { ...restarted, ...behind }],
     ['its server does not answer', forced.serverDown],
     ['it does not acknowledge', mute],
-    ['its agent runs an older release', { durability: 'none' }],
     ['it has not caught up', { ...behind, durability: { witness: { epoch: 0, voters: 1 } } }],
   ] as const)('is not survived, and the replica is named, if %s', (why, host) => {
     const state = { hosts: { 'i-3': host } };

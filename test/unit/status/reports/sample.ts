@@ -1,4 +1,5 @@
 /** A host among three, its plan and its cycle, as the reports get them. */
+import { holderTerms } from '../../../../src/failover/lease/terms.ts';
 import type { Facts } from '../../../../src/model/facts.ts';
 import type { Member } from '../../../../src/model/membership.ts';
 import type { PeerAnswer } from '../../../../src/model/peer.ts';
@@ -88,6 +89,7 @@ export const facts = (over: Partial<Facts> = {}): Facts => ({
           recoveryUid: null,
           recoveries: [],
           reason: 'first epoch',
+          terms: holderTerms(),
           baseGtid: '',
           voters: 1,
           at: '2026-01-01T00:00:00Z',

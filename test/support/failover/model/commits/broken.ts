@@ -28,7 +28,7 @@ const recorded = (change: (record: RoleRecord) => Partial<RoleRecord>): CommitRu
     return { ...input, roles: { ...roles, value: { ...roles.value, ...change(roles.value) } } };
   });
 
-/** As in the releases up to 0.2.0: only the successor applies its relay log, and nothing holds Orchestrator back. */
+/** Only the successor applies its relay log, and nothing holds Orchestrator back. */
 export const withoutTheRule: CommitRules = { ...shown(({ durability: _, ...input }) => input), holds: false };
 
 export const withoutTheHook: CommitRules = { ...commitRules, holds: false };

@@ -54,8 +54,6 @@ export interface Database {
   lagSeconds: number;
   /** The hosts that cannot log in to it. A restart changes nothing. */
   locked: readonly number[];
-  /** Its agent is of a release without the in-sync set. */
-  isOlder: boolean;
   notes: DiskNotes;
   /** The file that the hook reads. A reboot deletes it. */
   hold: readonly (readonly [subject: string, word: Hold])[];
@@ -79,7 +77,6 @@ export const makeDatabase = (dialect: Dialect): Database => ({
   starvedUntil: 0,
   lagSeconds: 0,
   locked: [],
-  isOlder: false,
   notes: {},
   hold: [],
 });

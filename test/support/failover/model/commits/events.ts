@@ -4,7 +4,6 @@ import { quorumOf } from '../../../../../src/cluster/members/digest.ts';
 import { decidePromotion } from '../../../../../src/failover/promotion/decide.ts';
 import { orderSwitchover } from '../election.ts';
 import { befall, type Event } from '../events.ts';
-import { killAgent } from '../host.ts';
 import { PostgresqlWorld } from '../postgresql/world.ts';
 import { befallRoot, isRootKind, type RootKind } from '../roots.ts';
 import { stepMs } from '../world.ts';
@@ -25,8 +24,6 @@ export const commitKinds = [
 export interface CommitEvent {
   readonly kind:
     | Event['kind']
-    | 'agent is downgraded'
-    | 'agent is upgraded'
     | 'the agents switch over'
     | RootKind
     | (typeof commitKinds)[number]
@@ -75,13 +72,6 @@ export const befallCommits = (world: CommitWorld, { kind, who, other, after }: C
       if (!member.server.up) break;
       stopReplication(member);
       startReplication(member);
-      break;
-    case 'agent is downgraded':
-    case 'agent is upgraded':
-      // The manual has the primary's agent downgraded after a switchover.
-      if (kind === 'agent is downgraded' && member.id === holder) break;
-      member.db.isOlder = kind === 'agent is downgraded';
-      killAgent(member, world.now, world.now + 1_000);
       break;
     case 'durability is changed':
       world.option = world.option === 'lossless' ? 'async' : 'lossless';

@@ -224,14 +224,7 @@ export const twoLosses = (setting: Partial<Setting>, apart: fc.Arbitrary<number>
 
 /** Of five hosts the primary is cut off. Around its successor's first write more befalls the others, and then the successor is lost. */
 export const lostSuccessors = (setting: Partial<Setting> = {}) => {
-  const among = [
-    ...lags,
-    'agent dies',
-    'agent is downgraded',
-    'link breaks',
-    'links are back',
-    'store stands still',
-  ] as const;
+  const among = [...lags, 'agent dies', 'link breaks', 'links are back', 'store stands still'] as const;
   return historiesOf(
     { count: 5, ...setting },
     at('host is cut off', 0, between(6_000, 12_000)),

@@ -5,9 +5,7 @@ import type { PrimaryState } from '../../../../../src/failover/in-sync/evidence.
 import { whyUnfit } from '../../../../../src/failover/in-sync/fitness.ts';
 import { hasHeardSets, setToKeep } from '../../../../../src/failover/in-sync/follow.ts';
 import { type InSyncReport, mutedIn } from '../../../../../src/failover/in-sync/set.ts';
-import { serverReport } from '../../../../../src/failover/role/server-report.ts';
 import type { RoleInput } from '../../../../../src/failover/role/types.ts';
-import type { PeerAnswer } from '../../../../../src/model/peer.ts';
 import { lastKnown } from '../../../../../src/model/reading.ts';
 import { addressOf } from '../../../builders/mysql.ts';
 import { logOf, type Member } from './database.ts';
@@ -40,14 +38,6 @@ export const inSyncReportOf = ({ input, up, db, isPrepared }: Pass): InSyncRepor
     }
   );
 };
-
-/** What an older agent can read of its peers. */
-export const withoutSets = (peers: readonly PeerAnswer[]): readonly PeerAnswer[] =>
-  peers.map((peer) => {
-    const { status } = peer;
-    const mysql = { ...status?.services['mysql'], ...serverReport.write({ inSync: null }) };
-    return status ? { ...peer, status: { ...status, services: { ...status.services, mysql } } } : peer;
-  });
 
 const receiversOf = (world: CommitWorld, { index }: Member): readonly Member[] =>
   world.members.filter(

@@ -25,7 +25,7 @@ import { words } from '../../../builders/role.ts';
 import { withBallot, withElection } from '../election.ts';
 import { lookOf, statusOf } from '../look.ts';
 import { type Database, isMadeBy, type Member } from './database.ts';
-import { inSyncReportOf, primaryStateOf, withoutSets } from './in-sync.ts';
+import { inSyncReportOf, primaryStateOf } from './in-sync.ts';
 import type { CommitWorld } from './world.ts';
 
 /** One observation. Its effects come later, when the server may be in another state. */
@@ -111,7 +111,6 @@ export const passOf = (world: CommitWorld, member: Member): Pass => {
   const source = sourceAddress(member);
   const input: RoleInput = {
     ...seen,
-    ...(db.isOlder && { peers: withoutSets(seen.peers) }),
     gtid,
     local: {
       ...seen.local,
@@ -124,10 +123,9 @@ export const passOf = (world: CommitWorld, member: Member): Pass => {
       option: world.option,
       report: reportOf(world, member, record),
       released: member.disk.closed,
-      ...(!db.isOlder && {
-        inSync: { ...(db.notes.inSync && { set: db.notes.inSync }), ...(forgot && { forgot }) },
-      }),
-      ...(!db.isOlder && { mostAcks: world.mostAcks, servesReplicasEarly: true }),
+      inSync: { ...(db.notes.inSync && { set: db.notes.inSync }), ...(forgot && { forgot }) },
+      mostAcks: world.mostAcks,
+      servesReplicasEarly: true,
     },
   };
   const marks = world.commitRules.marks(member);

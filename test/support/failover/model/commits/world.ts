@@ -32,8 +32,6 @@ export interface Setting {
   readonly elects: Elects | 'never';
   /** How many hosts, from the last one down, have `failover_first: agents`. */
   readonly goingFirst?: number;
-  /** How many hosts run 0.4.0. The seed says which. */
-  readonly former?: number;
 }
 
 /** As each driver's `mostAcks`. */
@@ -90,7 +88,6 @@ export class CommitWorld extends World {
     const { count, seed, spares, dialect, durability, roleStore } = setting;
     const elects = setting.elects === 'never' ? undefined : setting.elects;
     const goesFirst = ({ index }: Host): boolean => index >= count + spares - (setting.goingFirst ?? 0);
-    const isFormer = ({ index }: Host): boolean => (index + Math.abs(seed)) % count < (setting.former ?? 0);
     super(
       count,
       seed,
@@ -100,7 +97,6 @@ export class CommitWorld extends World {
         roleStore,
         elects,
         goesFirst,
-        isFormer,
         heedsLostState: rules.asksVoters,
       },
       spares,

@@ -19,8 +19,6 @@ import {
   savedFile,
 } from '../../../../support/builders/rejoin.ts';
 
-const durability = { wanted: 'async', commits: 'async', capable: true, acknowledges: false, stalled: false };
-const upgraded = { 'i-1': { durability }, 'i-3': { durability } };
 const unproved = { kind: 'unproved', why: 'async' } as const;
 const openedWith = (handover?: Handover): RoleRecord =>
   failedOver({ opened: [opened(1), opened(2, handover)] });
@@ -48,7 +46,7 @@ const entriesOf = (first: Facts, observed: Observed): readonly RecordEntry[] => 
 };
 
 const onceBack = (record: RoleRecord, executed: string): readonly string[] => {
-  const entries = entriesOf(returning({ record, told: upgraded }), oldPrimary({ executed }));
+  const entries = entriesOf(returning({ record }), oldPrimary({ executed }));
   expect(entries.length).toBeLessThanOrEqual(1);
   return endOf({ ...record, returned: decodeRecord(entries).returned ?? [] });
 };
@@ -62,7 +60,7 @@ describe('the verdict', () => {
     ],
     [unproved, /is not known; i-2 did not always wait .*, and i-2 has not reported its transactions yet$/],
     [{ kind: 'unproved', why: 'given-up' } as const, /is not known; an operator promoted/],
-    [undefined, /is not known; the agent that activated this epoch was too old to record the handover/],
+    [undefined, /is not known; the successor was not proved to have every commit/],
   ])('follows from the handover %j', (handover, line) => {
     expect(endOf(openedWith(handover))).toEqual([expect.stringMatching(line)]);
   });
@@ -95,16 +93,9 @@ describe('the verdict', () => {
 describe('the entry of an old primary', () => {
   it('fits a standard parameter of SSM', () => {
     const executed = ['0-2-9', ...Array.from({ length: 500 }, (_, n) => `${n + 1}-2-70`)].join(',');
-    const [entry] = entriesOf(
-      returning({ record: openedWith(unproved), told: upgraded }),
-      oldPrimary({ executed }),
-    );
+    const [entry] = entriesOf(returning({ record: openedWith(unproved) }), oldPrimary({ executed }));
     expect(entry?.value).toMatch(/ and more"/);
     expect(entry?.value.length).toBeLessThan(4_096);
-  });
-
-  it('waits while a voter runs an earlier release', () => {
-    expect(entriesOf(returning({ record: openedWith(unproved) }), oldPrimary())).toEqual([]);
   });
 
   it('keeps no server read-only if it cannot be understood', () => {
