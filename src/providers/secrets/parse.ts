@@ -137,7 +137,7 @@ export const parseBundle = (
     ...formerBackupKeys(parsed),
     ...cloneKeysIn(parsed),
   ];
-  // Earlier releases ignored these keys, so a secret may have them in any shape, for another tool.
+  // These keys are optional, so a secret may have them in any shape, for another tool.
   const isRead = (key: string): boolean => keys.includes(key) || loginOf(key, parsed[key]) !== undefined;
   // A standby's login tells the source cluster that it has one. A plain text there is more likely another tool's remark.
   const standby = [sourceKey, adminKey].filter((key) => isFields(parsed[key]));

@@ -20,7 +20,7 @@ interface Migrations {
   readonly task: string;
   readonly files: readonly Migration[];
   readonly hasBaseline: boolean;
-  /** Refuses the task, unless release 0.2.0 has applied it to this database. */
+  /** Refuses the task, unless this database has its `flatMark`. */
   readonly unfit?: Refusal | undefined;
   /** A folder for the copy of a file without its undo part, under the file's whole path. The script makes and removes it. */
   readonly scratch: string;

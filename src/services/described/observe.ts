@@ -153,7 +153,7 @@ const running = defineCheck('process', 'process', 'active', 'that it answers');
 
 const tasksRead = defineCheck('tasks', 'process', 'that all files of SQL tasks count', 'that they have run');
 
-/** Warns of a SQL task that has run on the files that release 0.2.0 saw. */
+/** Warns of a SQL task that ignores some files of its folder. */
 const flatTaskVerdicts = async (input: Input, base: BaseFacts, { files }: ServicePorts) => {
   const hasSql = input.options.tasks.some(({ sql }) => sql !== undefined);
   if (!hasSql || base.state.stages[input.service]?.result !== 'completed') return [];
@@ -161,7 +161,7 @@ const flatTaskVerdicts = async (input: Input, base: BaseFacts, { files }: Servic
   const at = contents.findIndex((one) => one?.kind === 'sql' && one.unfit !== undefined);
   const content = contents[at];
   if (content?.kind !== 'sql' || content.unfit === undefined) return [];
-  const found = `the task ${input.options.tasks[at]?.name} runs only the .sql files directly in its folder, as release 0.2.0 did`;
+  const found = `the task ${input.options.tasks[at]?.name} runs only the .sql files directly in its folder`;
   const { because, remedy } = content.unfit;
   return [
     {

@@ -14,7 +14,7 @@ export interface TaskFile {
 
 export type TaskContent =
   | { readonly kind: 'inputs'; readonly files: readonly TaskFile[] }
-  /** With `unfit`, the task runs only on a database where release 0.2.0 has applied it, and on the files that this saw. */
+  /** With `unfit`, the task runs only on a database that has its `flatMark`, and on the .sql files directly in its folder. */
   | { readonly kind: 'sql'; readonly files: readonly Migration[]; readonly unfit?: Refusal }
   | ({ readonly kind: 'refused' } & Refusal);
 

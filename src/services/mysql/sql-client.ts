@@ -20,6 +20,7 @@ const protection = (dialect: DialectName): string => {
 };
 
 export const clientOf = (dialect: DialectName, socket: string, login = socketOptions(socket)): SqlClient => ({
+  server: { kind: dialect, socket },
   argv: [dialect, ...login, '--default-character-set=utf8mb4', `--init-command=${protection(dialect)}`],
   executeOption: '--execute',
   refusedOptions: ['--ini', '--loose'],
@@ -42,7 +43,6 @@ export const sqlClient: NonNullable<Profile<MysqlOptions, unknown>['sqlClient']>
   const login = loginOptionsBy(socket, await asking.catch(() => []));
   return {
     ...clientOf(dialect.name, socket, login),
-    server: { kind: dialect.name, socket },
     ...(row && !reportsWritable(row, 'closed') && { notice }),
   };
 };

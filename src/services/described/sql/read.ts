@@ -148,7 +148,7 @@ const withBaseline = (
   return listed.map((one, at) => ({ ...one, inBaseline: at <= last }));
 };
 
-/** `isFlat`: only the .sql files directly in the folder count, as they did for release 0.2.0. */
+/** `isFlat`: only the .sql files directly in the folder count. */
 export const readMigrations = async (
   files: Files,
   task: Task,

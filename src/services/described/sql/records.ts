@@ -2,8 +2,7 @@
  * The table that records applied files, as parts of a psql script. Pure.
  *
  * A row's `target` is the schema that the connection asked for, or empty. The server's own search path would not do, because
- * a migration may change it. Release 0.2.0 may use the table at the same time: its rows have no target, and it relies on the
- * primary key. So a target is also appended to the name in `task`.
+ * a migration may change it. The primary key lacks that column, so a target is also appended to the name in `task`.
  */
 import { literal } from './psql.ts';
 
@@ -13,7 +12,7 @@ export const table = 'public.hostkeel_migrations';
 /** In place of the hash, while a file runs that commits on its way. */
 export const unfinished = "'unfinished'";
 
-/** In place of a file: the task was applied by release 0.2.0, which ignored subfolders and other languages. */
+/** In place of a file: the task has ignored subfolders and other languages so far, and must go on doing so. */
 export const flatMark = "'/only the .sql files directly in the folder'";
 
 /** Conditions on the row `r`. Two roles may have different schemas without asking for one. */
@@ -28,8 +27,8 @@ export const record = (file: string, sha256: string): string =>
   `${insert(file, sha256)} DO UPDATE SET sha256 = excluded.sha256, applied_at = now();`;
 
 /**
- * Sets the variables, and gives the task's rows of 0.2.0 their target. Such rows of other tasks count for every target but a
- * schema with nothing in it. 0.2.0 also recorded empty files. `marksFlat`: such rows leave `flatMark` behind.
+ * Sets the variables, and migrates the table. The task's rows whose target is NULL get this one. Such rows of other tasks count for
+ * every target but a schema with nothing in it. Rows of empty files go. `marksFlat`: rows without a target leave `flatMark` behind.
  */
 export const openRecords = (service: string, task: string, marksFlat = false): string => `
 SELECT ${literal(service)} AS service, concat_ws('@', ${literal(task)}, nullif(target, '')) AS task, target,

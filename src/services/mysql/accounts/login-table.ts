@@ -1,6 +1,6 @@
 /**
  * The table hostkeel.login: one row for each user name that the agent has set up. It exists once a cluster has had TLS or a second
- * password. Earlier releases know only hostkeel.account, which has each purpose's current login. Pure.
+ * password. The table hostkeel.account has each purpose's current login. Pure.
  */
 
 import type { Row } from '../../../host/sql/port.ts';

@@ -27,7 +27,7 @@ export const loginsReport = declareReport("A MySQL or MariaDB server's logins", 
         .describe('the user names in its secret and its replication; absent while one is unknown'),
       switches: field.boolean("its replication has yet to be given the secret's login"),
     })
-    .describe('the primary changes the accounts by this; absent before 0.3.0'),
+    .describe('the primary changes the accounts by this'),
 });
 
 export const clientLoginsReport = declareReport('Another service that logs in to MySQL or MariaDB', {

@@ -36,8 +36,8 @@ const passwordOf = (dialect: DialectName, secret: Secret): Text =>
   dialect === 'mysql' ? ['Aa1-', secret] : [secret];
 
 /**
- * The rights that get past read_only come by a role: agents of earlier releases report any account that has them itself. The
- * others are the account's own, because a definer has no default role on MariaDB.
+ * The rights that get past read_only come by a role. The others are the account's own, because a definer
+ * has no default role on MariaDB.
  */
 const onMariadb = (secret: Secret): readonly Text[] => {
   const identified = ["IDENTIFIED BY PASSWORD '", nativePasswordHash(secret), "'"];

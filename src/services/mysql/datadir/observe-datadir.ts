@@ -54,7 +54,7 @@ export const readMarker = async (
 ): Promise<DatadirState['marker']> =>
   parseMarker(await files.read(`${datadir}/${names.marker}`, { anyParent: true }));
 
-/** Earlier releases followed any link, so a member may be running behind one. Other data there counts as unreadable. */
+/** A member may be running behind an untrusted link. Other data there counts as unreadable. */
 const behindLink = async (files: Files, datadir: string, link: UntrustedLink): Promise<DatadirState> => {
   const marker = await readMarker(files, datadir);
   if (marker.kind !== 'ok' || !marker.value.decided) throw link;

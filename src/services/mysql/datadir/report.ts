@@ -8,7 +8,7 @@ import type { PeerStatus } from '../../../model/peer.ts';
 import type { ReportOf } from '../../../model/report.ts';
 import { declareReport } from '../../../model/report.ts';
 export const copiesReport = declareReport("Copies of a MySQL or MariaDB server's data", {
-  givesCopies: field.boolean('it can be a donor; absent in 0.1.0, which neither gives nor takes copies'),
+  givesCopies: field.boolean('it can be a donor'),
   noCopies: field.text('why it cannot'),
   lacksSince: field.number(
     'while it joins from a backup: when that began, Unix ms; it needs the binary logs since then',

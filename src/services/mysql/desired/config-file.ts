@@ -121,9 +121,9 @@ export const settingsFiles = (input: ConfigInput): readonly FileWant[] => [
 ];
 
 /**
- * The fingerprint of what needs a restart. It uses the log retention as configured, as earlier releases wrote it to the
- * file, so that an upgrade of the agent causes no restart. Of the tuned settings it has only the names, so that no reading
- * of the disk's size or of the cores causes one. New values take effect at the next start.
+ * The fingerprint of what needs a restart. The state has it, so any change of its input restarts every server.
+ * It has the log retention as configured, and only the names of the tuned settings, so that no reading of the disk's size or
+ * of the cores causes a restart. New values take effect at the next start.
  */
 export const coldOf = (input: ConfigInput): string => {
   const tunedNames = [...tuned(input).keys()].map((key) => [key, ''] as const);

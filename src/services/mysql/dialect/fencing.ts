@@ -3,8 +3,7 @@
  * set read-only, then disconnect clients. The first step may fail while a statement holds locks; it is then retried after
  * the second. An error in a later step gets the server killed. Pure.
  *
- * The steps are stored in the lease file, where a program of an earlier release may find them. So they decide in SQL what is
- * safe.
+ * The steps are stored in the lease file, and another program may run them. So they decide in SQL what is safe.
  */
 import { processlist } from '../../../model/processlist.ts';
 import type { DialectName } from '../observed.ts';

@@ -267,7 +267,7 @@ export const mysql: Dialect = {
   readReplication,
   logsQuery: ['SELECT @@global.gtid_purged AS purged'],
   readLogs,
-  // An earlier release's fencing may have left the server in offline_mode.
+  // In offline_mode a writable server would still refuse its clients.
   makeWritable: [
     ['SET GLOBAL offline_mode = 0'],
     ['SET GLOBAL super_read_only = 0'],

@@ -73,7 +73,7 @@ export const publishLimits = (users: readonly User[], catalog: Pick<Catalog, 'hb
       .map(limitsId),
   });
 
-/** Release 0.3.0, and a member whose server is down, tell only whether they declare the user. */
+/** A member whose server is down tells only whether it declares the user. */
 const enforces = (status: PeerStatus | undefined, service: string, user: User): boolean =>
   limitsReport.anyAge(status, service).limitsInForce?.includes(limitsId(user)) ??
   `user/${user.name}` in (declaredReport.anyAge(status, service).declared ?? {});

@@ -18,7 +18,7 @@ import type { Slot } from './state.ts';
 
 export const slotReport = declareReport('The slots of a PostgreSQL member', {
   hasFailoverSlots: field.flag('it has a failover slot or a copy of one, even a lost one'),
-  receivesBySlot: field.boolean('its receiver is set to use a slot; absent: an older agent, or no answer'),
+  receivesBySlot: field.boolean('its receiver is set to use a slot; absent if the server does not answer'),
   offersSlotTo: field.list('the instances that can receive from it by a slot'),
   slotPositions: z
     .array(

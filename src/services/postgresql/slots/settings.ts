@@ -1,10 +1,10 @@
 /** The settings by which replicas copy failover slots, and a primary holds changes back until no failover can take them back. Pure. */
 import { mutedVoters } from '../../common/replication/in-sync.ts';
 import { standbyName } from '../cluster/connection.ts';
-import { activeEpoch, reportBy, serverOf } from '../cluster/reports.ts';
+import { activeEpoch, serverOf } from '../cluster/reports.ts';
 import { asked } from '../settings.ts';
 import { receiverSlot, slotNamed } from './names.ts';
-import { carriesSlots, offerTo, otherVoters, type Seen, slotsBy, slotsInTheWay } from './report.ts';
+import { carriesSlots, offerTo, otherVoters, type Seen, slotsInTheWay } from './report.ts';
 
 export const streamsBySlot = ({ server }: Seen, instance: string): boolean => {
   const slot = slotNamed(server.slotState, receiverSlot(instance));
@@ -21,10 +21,7 @@ export const awaitedVoters = (seen: Seen): readonly string[] => {
   const acks = activeEpoch(facts)?.lossless?.acks ?? 0;
   const unmuted = otherVoters(facts).filter((one) => !mutedVoters(input, facts).includes(one));
   const streaming = unmuted.filter((one) => streamsBySlot(seen, one));
-  // Such a replica never uses a slot, so the consumers would wait until it is upgraded.
-  const hasOlderAgent = (one: string): boolean =>
-    reportBy(input, facts, one).streams && slotsBy(seen, one).receivesBySlot === undefined;
-  return streaming.length >= acks || unmuted.some(hasOlderAgent) ? streaming : unmuted;
+  return streaming.length >= acks ? streaming : unmuted;
 };
 
 /** The operator's own list stays in force. */

@@ -59,7 +59,7 @@ describe('a secret that is not JSON', () => {
 });
 
 describe('a key that appears twice', () => {
-  it('is named with both places; the last one counts, as it does for older agents', () => {
+  it('is named with both places; the last one counts', () => {
     const { duplicates, credentials } = parse(good.replace('monitor', 'p\\u0065er'));
     expect(duplicates).toEqual(['key "peer" appears twice: line 2, column 3 and line 3, column 3']);
     expect(reveal([credentials['peer']?.password ?? ''])).toBe('ZZZ');

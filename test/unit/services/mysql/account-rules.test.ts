@@ -33,7 +33,7 @@ it.each([
   ['opts out', member('none'), 'none', 'none'],
   ['runs its server without a certificate', member('x509', { ...verifying, serves: [] }), 'none', 'none'],
   ['runs Orchestrator without TLS', { ...ready, orchestrator: plainOrchestrator }, 'none', 'none'],
-  ['has an older agent', { mysql: { dialect: 'mariadb' } }, 'none', 'none'],
+  ['reports nothing of its logins', { mysql: { dialect: 'mariadb' } }, 'none', 'none'],
 ])('sets the requirement while a member %s', (_, third, fromNone, fromX509) => {
   expect(requirementFor([ready, ready, third], 'mysql', 'none')).toBe(fromNone);
   const joined = third && { ...third, mysql: { ...third.mysql, lagSeconds: 0 } };

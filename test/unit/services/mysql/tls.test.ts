@@ -117,7 +117,7 @@ describe('a member', () => {
   it.each([
     ['is ready', member('i-3'), true],
     ['is silent', by.silent('i-3'), false],
-    ['has an older agent', by.peer('i-3'), false],
+    ['reports no TLS', by.peer('i-3'), false],
     ['replicates in the clear', member('i-3', { replicates: 'none' }), false],
     ['has a plain Orchestrator', member('i-3', {}, { verifies: 'none', trusts: [] }), false],
   ])('decides on require when another %s', (_, other, requires) => {

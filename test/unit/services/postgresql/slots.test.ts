@@ -96,7 +96,6 @@ it.each([
   ['two of five', five, hosts(2, 5), hosts(2, 5)],
   ['more than one of five', { ...five, muted: hosts(3) }, hosts(2, 3), hosts(2, 4, 5)],
   ['nobody where commits do not wait either', { acks: 0 }, [], []],
-  ['no replica of an earlier release', { report: { streams: true } }, [], []],
   ['replicas whose agents say nothing', { report: {} }, [], hosts(2, 3)],
 ])('a consumer waits for %s', (_, given, streaming, expected) =>
   expect(awaitedVoters(seenBy({ ...given, all: [cdc, ...streaming.map(inUse)] }))).toEqual(expected),

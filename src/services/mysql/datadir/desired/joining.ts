@@ -117,15 +117,10 @@ const unwatched = (
   const record = lastKnown(facts.roles)?.value;
   const primary = record && highestClaim(record)?.holder.instance;
   const { executed, watchedSince: since } = donorReportOf(peerStatus(facts, primary), stage);
-  if (executed === undefined)
+  if (executed === undefined || since === undefined)
     return {
       kind: 'wait',
       because: `the agent of ${primary ?? 'the primary'} reports no status for its server`,
-    };
-  if (since === undefined)
-    return {
-      kind: 'drop',
-      because: `the agent of ${primary} is an older version, and does not report since when it has watched its server`,
     };
   if (since + skewMs <= made) return undefined;
   const from = `the agent of ${primary} has watched its server without a break only since ${showMoment(since)}`;

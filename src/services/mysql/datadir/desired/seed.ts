@@ -21,7 +21,7 @@ import { donorReportOf, mayDiffer } from '../report.ts';
 export interface SeedPeer {
   readonly instance: string;
   readonly address: string;
-  /** What the peer's agent publishes about its server; undefined while it is unreachable. Earlier versions publish less. */
+  /** What the peer's agent publishes about its server; undefined while it is unreachable. */
   readonly report?: DonorReport;
 }
 
@@ -68,7 +68,7 @@ const whyNoDonor = ({ peers, dialect }: SeedInput): string => {
     report?.noCopies === undefined ? [] : [`${instance}: ${report.noCopies}`],
   );
   if (refusals.length > 0) return `no server can provide a copy (${refusals.join('; ')})`;
-  const means = dialect === 'mariadb' ? 'the package mariadb-backup' : 'an agent that can clone MySQL';
+  const means = dialect === 'mariadb' ? 'the package mariadb-backup' : 'the plugin clone';
   return `no other host has both a reachable server and ${means}`;
 };
 

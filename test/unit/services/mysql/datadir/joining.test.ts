@@ -327,11 +327,6 @@ describe('its data directory', () => {
       watched(day + 59_000),
       'backup b: the agent of i-2 has watched its server without a break only since 2025-12-31 00:09:01 UTC, and the backup started before that',
     ],
-    [
-      'an earlier agent of the writer cannot tell',
-      { executed: '0-1-90' },
-      'backup b: the agent of i-2 is an older version, and does not report since when it has watched its server',
-    ],
   ])('gives the backup up when %s', (_, writer, because) => {
     const done = { runs: false, progress: progress({ phase: 'done' }) };
     expect(told({ init, copy: done, reach: fine, writer })).toEqual(dropped(because));
