@@ -104,7 +104,7 @@ const read = (
   const status = statusIn(answers.get('status'));
   if (status === undefined) return { because: complaintIn('agent status', answers.get('status')) };
   if (status.cluster === undefined)
-    return { because: brief(`its agent is too old to show its cluster, and says: ${status.sentence}`) };
+    return { because: brief(`its agent does not show its cluster yet, and says: ${status.sentence}`) };
   return { host, status, overview: status.cluster, version: versionIn(answers.get('version')) };
 };
 

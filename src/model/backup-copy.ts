@@ -11,7 +11,7 @@ export interface CopyNote {
   /** The process that makes the copy, and the host's boot in which it runs. */
   readonly pid: number;
   readonly boot: string;
-  /** When that process started. Notes of earlier releases lack it. */
+  /** When that process started. Without it, only the boot tells a reused pid apart. */
   readonly started?: string | undefined;
 }
 

@@ -83,7 +83,7 @@ const decodeEvent = (value: { readonly [K in keyof ClusterEvent]?: unknown } | n
       outcome: line(value.outcome, 32),
       exitCode: whole(value.exitCode),
       endedAt: whole(value.endedAt),
-      // These come last, so that a copy with them sorts before an older agent's, which has dropped them.
+      // These come last, so that a copy with them sorts before one without.
       cause: line(value.cause, 32),
       downSince: whole(value.downSince),
     },
@@ -121,6 +121,6 @@ export const mergeEvents = (...logs: readonly (readonly ClusterEvent[])[]): read
 /** The daemon's answer to `agent events`. */
 export interface KnownEvents {
   readonly events: readonly ClusterEvent[];
-  /** The members whose newest events may be missing: they did not answer, or run an older agent. */
+  /** The members whose newest events may be missing: they did not answer. */
   readonly unanswered: readonly string[];
 }

@@ -45,7 +45,6 @@ export interface InForce {
 
 export type OnDisk =
   | { readonly state: 'in-force' | 'applying' }
-  /** `unknown`: the files were touched after the start of a daemon that is too old to say what it has loaded. */
-  | { readonly state: 'changed' | 'unknown'; readonly files: readonly string[] }
+  | { readonly state: 'changed'; readonly files: readonly string[] }
   | { readonly state: 'needs-restart'; readonly keys: readonly string[] }
   | { readonly state: 'invalid'; readonly error: string };

@@ -6,8 +6,8 @@ export interface LocalServer {
 }
 
 export interface SqlClient {
-  /** For the commands that ask the server themselves. Absent in the report of an earlier release's `agent up`. */
-  readonly server?: LocalServer;
+  /** For the commands that ask the server themselves. */
+  readonly server: LocalServer;
   /** The server's own client, with the options that connect it. */
   readonly argv: readonly string[];
   readonly env?: { readonly [name: string]: string };

@@ -5,7 +5,7 @@ import { systemClock } from '../../host/clock/system.ts';
 import { mysql2Sql } from '../../host/sql/mysql2.ts';
 import { withPostgres } from '../../host/sql/postgres.ts';
 import { shellWord } from '../../lib/shell.ts';
-import { OperatorError, WrongHost } from '../../model/errors.ts';
+import { WrongHost } from '../../model/errors.ts';
 import type { OverviewMember } from '../../model/overview.ts';
 import { UsageError } from '../../model/usage-error.ts';
 import { type CommandContext, optionMs, optionText } from '../command.ts';
@@ -46,8 +46,6 @@ export const openActivity = async (ctx: CommandContext, verb: string): Promise<A
   if (job?.isPinned === false && (await asking).some(({ primary, self }) => primary && !self))
     throw new WrongHost('primary', 'this host is not the primary', 'add --host primary, or name this host');
   const { server } = await findDatabase(ctx, verb, args[0]);
-  if (server === undefined)
-    throw new OperatorError('unavailable', 'the running agent up is of an earlier release', 'start it again');
   const host = (await asking).find(({ self }) => self)?.name ?? hostname();
   const home = optionText(ctx.options, 'home');
   const here = ['agent', verb, ...args, ...(home === undefined ? [] : ['--home', shellWord(home)])];

@@ -12,7 +12,7 @@ import {
 import { parseJson } from '../../lib/json.ts';
 import { messageOf } from '../../lib/message.ts';
 import { type Findings, grantRequestFile } from '../../model/comparison.ts';
-import { exitCodes, OperatorError, WrongHost, withoutCluster } from '../../model/errors.ts';
+import { OperatorError, WrongHost, withoutCluster } from '../../model/errors.ts';
 import type { OverviewMember, OverviewReport } from '../../model/overview.ts';
 import { UsageError } from '../../model/usage-error.ts';
 import { type Command, type CommandContext, emit, flag, optionFlag } from '../command.ts';
@@ -51,9 +51,7 @@ const relayProgress =
   };
 
 const failureOf = ({ code, stderr }: Captured): string =>
-  code === exitCodes.usage.code
-    ? 'its agent is of a release without agent compare'
-    : (/^agent: (.*)/m.exec(stderr)?.[1] ?? `agent compare ended with ${code}`);
+  /^agent: (.*)/m.exec(stderr)?.[1] ?? `agent compare ended with ${code}`;
 
 /** The daemon's next cycle publishes the result, or grants. */
 const runCycle = (ctx: CommandContext) => tryDaemon(ctx, 'POST', '/cycle', { deadlineMs: 30_000 });

@@ -29,13 +29,6 @@ const pathOf = (selection: Selection | undefined): string => {
   return `/cycle-of?${query}`;
 };
 
-const tooOld = (): OperatorError =>
-  new OperatorError(
-    'unavailable',
-    'the running agent is of an older version, which cannot run chosen stages',
-    'restart it (systemctl restart --no-block hostkeel), or leave out --only and --from',
-  );
-
 /** Explains a time-out of a question to the daemon. */
 export const explainTimeout = async <T>(answer: Promise<T>): Promise<T> => {
   try {
@@ -71,7 +64,6 @@ export const byDaemon = async (
     const limits = { deadlineMs: Math.max(1, until - Date.now()) };
     const answer = await explainTimeout(askDaemon(ctx, 'POST', pathOf(selection), limits));
     if (answer === undefined) return undefined;
-    if (answer.status === 404 && selection !== undefined) throw tooOld();
     if (answer.status !== 200) throw refusalOf(answer);
     const { stages, ...cycle } = answer.body as StatusReport & { readonly changed?: boolean };
     changed ||= cycle.changed === true || stages.some((s) => s.done.length > 0);

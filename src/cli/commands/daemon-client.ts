@@ -85,7 +85,7 @@ export const needDaemon = async <T>(...question: Parameters<typeof askDaemon>): 
   return answer.body as T;
 };
 
-/** The cluster's overview. Undefined if no daemon runs, or one of an earlier release does. An upgrade restarts it only after replacing the files. */
+/** The cluster's overview. Undefined if no daemon runs, or it cannot answer yet. */
 export const askOverview = async (ctx: CommandContext): Promise<OverviewReport | undefined> => {
   const answer = await askDaemon(ctx, 'GET', '/overview');
   return answer?.status === 200 ? (answer.body as OverviewReport) : undefined;

@@ -42,7 +42,7 @@ export const command: Command = {
     emit(ctx, eventsReport(shown, isLive && unanswered.length === 0), () => eventsText(shown, names));
     if (unanswered.length > 0)
       ctx.stderr.write(
-        `the newest events of ${unanswered.map((id) => names[id] ?? id).join(', ')} may be missing: no answer, or an older agent\n`,
+        `the newest events of ${unanswered.map((id) => names[id] ?? id).join(', ')} may be missing: no answer\n`,
       );
     return 'ok';
   },

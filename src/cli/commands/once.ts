@@ -83,13 +83,12 @@ const reloadDaemon = async (ctx: CommandContext, until: number): Promise<boolean
   await refuseOtherFile(ctx);
   const limits = () => ({ deadlineMs: Math.max(1, until - Date.now()) });
   const daemon = await explainTimeout(askInForce(ctx, limits().deadlineMs));
-  const disk = daemon && (await compareWith(daemon, ctx.paths));
-  if (daemon === undefined || disk === undefined) return false;
+  if (daemon === undefined) return false;
+  const disk = await compareWith(daemon, ctx.paths);
   const difference = differenceOf(disk);
   // Half of a new api.peer_listen would be in force: a primary would ask for its lease on a port where no agent listens.
-  if (difference !== undefined && (disk.state === 'needs-restart' || disk.state === 'unknown'))
+  if (difference !== undefined && disk.state === 'needs-restart')
     throw new OperatorError('refused', difference.because, difference.remedy);
-  if (daemon === 'older') return false;
   if (disk.state === 'changed' || daemon.refused)
     await explainTimeout(needDaemon(ctx, 'POST', '/reload', limits()));
   if (disk.state === 'changed') ctx.stderr.write(`reloaded: ${fileList(disk.files)}\n`);

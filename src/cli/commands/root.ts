@@ -1,6 +1,6 @@
 /** `agent root check | prepare | cancel`: this host's part in the replacement of its root volume. */
 
-import { type Exit, OperatorError } from '../../model/errors.ts';
+import type { Exit } from '../../model/errors.ts';
 import { namedImageTags } from '../../model/image-tags.ts';
 import { endsByItself, type RootReport } from '../../model/root-replacement.ts';
 import {
@@ -13,7 +13,7 @@ import {
   repeated,
 } from '../command.ts';
 import { bugReporter } from '../failure.ts';
-import { askDaemon, needDaemon, refusalOf } from './daemon-client.ts';
+import { needDaemon } from './daemon-client.ts';
 import { version } from './version.ts';
 
 /** More than the daemon takes to leave the in-sync set and to run a cycle, ms. */
@@ -72,21 +72,8 @@ export const command: Command = {
         .filter((name) => optionFlag(ctx.options, name))
         .map((name): [string, string] => [name, 'yes']),
     ]);
-    const question = [
-      ctx,
-      action === 'check' ? 'GET' : 'POST',
-      `/root/${action}?${query}`,
-      { deadlineMs },
-    ] as const;
-    const answer = await askDaemon(...question);
-    if (answer?.status === 404)
-      throw new OperatorError(
-        'refused',
-        'the running agent is of an earlier release, which cannot save its state',
-        'systemctl restart --no-block hostkeel',
-      );
-    if (answer !== undefined && answer.status !== 200) throw refusalOf(answer);
-    const report = (answer?.body as RootReport | undefined) ?? (await needDaemon<RootReport>(...question));
+    const method = action === 'check' ? 'GET' : 'POST';
+    const report = await needDaemon<RootReport>(ctx, method, `/root/${action}?${query}`, { deadlineMs });
     const tags = action === 'check' ? await tagsOf(ctx) : undefined;
     emit(ctx, { ...report, tags }, () => textOf(action, report));
     return exitOf(report);

@@ -87,7 +87,7 @@ const swap = (entries: Entries, key: string, bundle: SecretBundle): Entries => {
   };
 };
 
-/** No key of backups is ever dropped. The newest former one gets the name that earlier releases read. */
+/** No key of backups is ever dropped. The former ones are numbered from the newest. */
 const remove = (entries: Entries, key: string): Entries => {
   const retired = [otherOf(key), ...(key === backupKey ? formerBackupKeys(entries) : [])];
   const kept = key === backupKey ? retired.map((name, at) => [formerBackupKey(at + 1), entries[name]]) : [];

@@ -52,7 +52,7 @@ export class EventLog {
     return { digest, log: this.#events };
   }
 
-  /** False if the peer sent none, as an older agent does. */
+  /** False if the peer sent none, as `agent once` does. */
   take(answer: unknown): boolean {
     if (!isFields(answer) || typeof answer['digest'] !== 'string') return false;
     this.add(answer['log']);

@@ -11,7 +11,7 @@ export interface TerminationSwitchoverDeps {
   readonly requester: Pick<SwitchoverRequester, 'request'>;
 }
 
-/** How long the host's replacement is the only allowed successor, ms. A coordinator of an older release gives it no vote. */
+/** How long the host's replacement is the only allowed successor, ms. It may never get its vote. */
 export const replacementMs = 3 * 60_000;
 
 const occasionOf = ({ cause, epoch }: Leave): string => `${cause} ${epoch}`;

@@ -12,8 +12,8 @@ import type { ImageReport } from '../../status/reports/image.ts';
 export const imageCheckFile = 'image.json';
 
 /**
- * Unix time in ms; undefined without a record. The build writes the record last, so the file's time serves also for the images of
- * earlier releases. Tools for reproducible builds set it to 1970, which tells nothing.
+ * Unix time in ms; undefined without a record. The build writes the record last, so the file's time is the image's.
+ * Tools for reproducible builds set it to 1970, which tells nothing.
  */
 export const imageBuiltAt = (root: string): number | undefined => {
   try {

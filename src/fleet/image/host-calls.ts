@@ -2,7 +2,6 @@
 import * as z from 'zod';
 import { parseJson } from '../../lib/json.ts';
 import { exitCodes } from '../../model/errors.ts';
-import { docPage } from '../../model/remedies.ts';
 import { endsByItself } from '../../model/root-replacement.ts';
 import type { Fleet } from '../port.ts';
 import { runJob, textOf } from '../remote/job.ts';
@@ -41,11 +40,6 @@ export interface RootAnswer {
   readonly passing: readonly (Objection & { readonly kind?: string })[];
 }
 
-const earlierRelease: Objection = {
-  because: 'its agent is of a release before 0.5.0, which cannot save its state',
-  remedy: `upgrade the agent's package first (${docPage('operations')}), or replace the hosts by an instance refresh`,
-};
-
 export const askRoot = async (fleet: Fleet, id: string, words: readonly string[]): Promise<RootAnswer> => {
   const { code, stdout, complaint } = await onHost(fleet, id, [
     'agent',
@@ -66,12 +60,11 @@ export const askRoot = async (fleet: Fleet, id: string, words: readonly string[]
       passing: obstacles.filter(isPassing),
     };
   }
-  if (code === exitCodes.usage.code) return { lasting: [earlierRelease], passing: [] };
   const failure = {
     because: `agent root ${words[0]}: ${complaint}`,
     remedy: `agent fleet wait --select ${id}`,
   };
-  return code === exitCodes.refused.code
+  return code === exitCodes.refused.code || code === exitCodes.usage.code
     ? { lasting: [failure], passing: [] }
     : { lasting: [], passing: [failure] };
 };

@@ -1,11 +1,10 @@
 /** Evaluates a host's readiness: the level that it has reached, and what it lacks for the requested level. Pure. */
 import { isCheck } from '../../cluster/reports/pulsar-checks.ts';
 import { exitCodes } from '../../model/errors.ts';
-import { reloadAgent } from '../../model/remedies.ts';
 import type { Host } from '../hosts.ts';
 import { brief } from '../text.ts';
 import { type Answer, type Answers, componentsOf, type Probe, unitsOf } from './probe.ts';
-import { checksIn, complaintIn, statusIn, stepsIn, unappliedIn } from './reports.ts';
+import { checksIn, complaintIn, statusIn, unappliedIn } from './reports.ts';
 import { checksOf, modeIn, titleOf } from './servers.ts';
 
 /** Each includes those before it. */
@@ -94,17 +93,6 @@ const statusLacks = (answer: Answer | undefined): readonly Lack[] => {
   ];
 };
 
-/** For an agent whose status does not compare the files on disk with those in force. */
-const planLacks = (answer: Answer | undefined): readonly Lack[] => {
-  if (answer === undefined) return [];
-  const steps = stepsIn(answer);
-  if (steps === undefined) return [{ level: 'converged', what: complaintIn('agent plan', answer) }];
-  return steps.slice(0, 1).map((step) => ({
-    level: 'converged',
-    what: `the configuration on disk is not fully applied; next step: ${brief(step)} (after an edit: ${reloadAgent})`,
-  }));
-};
-
 const withAgent = (host: Host, answers: Answers): HostReadiness => {
   const unit = answers.get('agent')?.stdout.trim();
   const verdicts = checksIn(answers.get('check'))?.verdicts;
@@ -130,7 +118,6 @@ const withAgent = (host: Host, answers: Answers): HostReadiness => {
       ? [{ level: 'active', what: 'its agent has no check yet' } as const]
       : []),
     ...statusLacks(answers.get('status')),
-    ...(status?.converged && status.configuration === undefined ? planLacks(answers.get('plan')) : []),
   ];
   return {
     host,

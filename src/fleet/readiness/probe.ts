@@ -20,8 +20,6 @@ const agentQuestions = {
   check: 'agent check --format json',
   cluster: 'agent check --cluster --format json',
   status: 'agent status --format json',
-  // The status of an earlier release does not look at the files on disk, but its plan does.
-  plan: `sh -c 'agent status --format json | grep -q "^  .configuration.:" || exec agent plan --format json'`,
   version: 'agent version --format json',
 } as const;
 

@@ -1,4 +1,4 @@
-/** Reads the JSON of an agent of any release. Only the fields that the operator's side uses are kept. */
+/** Reads the JSON of a host's agent. Only the fields that the operator's side uses are kept. */
 import * as z from 'zod';
 import { parseJson } from '../../lib/json.ts';
 import type { Overview } from '../../model/overview.ts';
@@ -58,12 +58,7 @@ const status = z.object({
   clusterPause: pause,
   refusedConfiguration: text.exactOptional(),
   configuration: z.object({ because: text.exactOptional(), remedy: text.exactOptional() }).exactOptional(),
-  // The first release has none.
   cluster: overview.exactOptional(),
-});
-
-const plan = z.object({
-  stages: z.array(z.object({ required: z.boolean(), steps: z.array(z.object({ action: text })) })),
 });
 
 export type Checks = z.infer<typeof check>;
@@ -73,11 +68,6 @@ export const checksIn = (answer: Answer | undefined): Checks | undefined =>
   check.safeParse(parseJson(answer?.stdout ?? '')).data;
 export const statusIn = (answer: Answer | undefined): Status | undefined =>
   status.safeParse(parseJson(answer?.stdout ?? '')).data;
-/** The steps of required stages. */
-export const stepsIn = (answer: Answer): readonly string[] | undefined =>
-  plan
-    .safeParse(parseJson(answer.stdout))
-    .data?.stages.flatMap(({ required, steps }) => (required ? steps.map(({ action }) => action) : []));
 export const versionIn = (answer: Answer | undefined): string | undefined =>
   z.object({ version: text }).safeParse(parseJson(answer?.stdout ?? '')).data?.version;
 

@@ -51,9 +51,7 @@ const probeReadiness = async (
   });
   const evaluated = new Set(standings.map(({ host }) => host.id));
   const questions: Probe['questions'] =
-    level === 'active'
-      ? ['check', 'status']
-      : ['check', 'cluster', 'status', ...(level === 'converged' ? (['plan'] as const) : [])];
+    level === 'active' ? ['check', 'status'] : ['check', 'cluster', 'status'];
   await probe(
     fleet,
     hosts.filter(({ id }) => !evaluated.has(id)),

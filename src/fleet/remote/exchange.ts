@@ -1,6 +1,6 @@
 /** Sends one message to `agent remote` on a host, and returns its answer. It cancels nothing. */
 import { again, poll } from '../../lib/poll.ts';
-import { exitCodes, ProviderError } from '../../model/errors.ts';
+import { ProviderError } from '../../model/errors.ts';
 import { lookDocumentName } from '../aws/look.ts';
 import type { Cloud, Invocation } from '../port.ts';
 import { brief } from '../text.ts';
@@ -8,8 +8,8 @@ import { brief } from '../text.ts';
 const comment = 'hostkeel: a command with --group';
 const deliverySeconds = 30;
 const answerMs = 45_000;
-/** Of a shell that does not find the program, and of a release without `agent remote`. */
-const tooOld: readonly unknown[] = [127, exitCodes.usage.code];
+/** Of a shell that does not find the program. */
+const notFound = 127;
 
 const unanswered = (because: string): ProviderError =>
   new ProviderError('unreachable', because, 'agent doctor --fleet');
@@ -60,7 +60,7 @@ export const exchangeThrough = (cloud: Cloud, group: string, looks: boolean) => 
     if (command === undefined) throw unanswered('SSM refuses it: it is not online');
     const { output, state, detail, code } = await untilEnded(cloud, command, signal);
     if (state !== 'ended') throw unanswered(`SSM reports ${brief(detail)}`);
-    if (tooOld.includes(code))
+    if (code === notFound)
       throw new ProviderError(
         'invalid',
         'it has no agent that takes commands with --group',

@@ -20,7 +20,7 @@ export interface Lock {
   release(): void;
 }
 
-/** The process that holds a lock. An older release records only its pid. */
+/** The process that holds a lock. Only its pid is known until it has written its note. */
 export interface Holder {
   readonly pid: number;
   readonly command?: string;
@@ -36,7 +36,7 @@ const textOf = (path: string): string => {
   }
 };
 
-/** The lock file holds only the pid, which is what older releases read. The rest is in a file beside it. */
+/** The lock file holds only the pid. The rest is in a file beside it. */
 const notePath = (path: string): string => `${path}.holder`;
 
 const holderOf = (path: string): Holder | undefined => {

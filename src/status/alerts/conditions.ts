@@ -25,7 +25,7 @@ export interface HostView {
   readonly answering: readonly string[];
   readonly served: boolean;
   /** When this host began to watch. What happened before is for the hosts that saw it. */
-  readonly since?: number | undefined;
+  readonly since: number;
   readonly wall: number;
 }
 
@@ -70,11 +70,7 @@ const nameOf = ({ overview }: HostView, id: string): string =>
 /** An agent that was away for longer reports nothing of that time. */
 const recentMs = 3_600_000;
 
-const eventAt = (
-  { wall, since = 0 }: HostView,
-  number: number,
-  startedAt: number,
-): Pick<Condition, 'event'> =>
+const eventAt = ({ wall, since }: HostView, number: number, startedAt: number): Pick<Condition, 'event'> =>
   startedAt >= since && wall - startedAt < recentMs ? { event: { number, startedAt } } : {};
 
 const failover = (view: HostView): readonly Condition[] => {

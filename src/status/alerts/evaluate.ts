@@ -78,7 +78,7 @@ export const evaluate = (input: EvaluationInput): Evaluation => {
       log: pruned(mergeLogs(log, ended, begun), channels, hasLeft, wall),
       active: [...new Set(active.map(({ key }) => key))],
       channels,
-      ...(input.since !== undefined && { since: input.since }),
+      since: input.since,
       served: input.served || ['pass', 'degraded'].includes(input.overview.outcome),
     },
   };

@@ -38,8 +38,8 @@ const sharedSchema = z.object({
   channels: z.array(z.string()).readonly(),
   /** This host has seen clients served. Before that, a service that is down is still being set up. */
   served: z.boolean(),
-  /** When this host began to watch. Absent in the files of release 0.3.0. */
-  since: time.optional(),
+  /** When this host began to watch. */
+  since: time.default(0),
 });
 
 /** What an agent shows to its peers, and keeps on disk. */

@@ -179,7 +179,7 @@ export const partsOf = (host: Host): readonly OverviewPart[] =>
 export const onHost = (command: string, { self, name }: Pick<Host, 'self' | 'name'>): string =>
   self ? command : `on ${name}: ${command}`;
 
-/** Undefined for an older agent, and for one that has not answered a status request. */
+/** Undefined for an agent that has not answered a status request. */
 export const reasonsAt = (host: Host, own: OwnDetails): Reasons | undefined =>
   host.self ? own : host.status?.reasons;
 

@@ -170,7 +170,7 @@ const remedyOf = (check: FailingCheck, host: Host, { details, profiles }: Known)
   const verdict = verdictOf(check, reasonsAt(host, details));
   const remedy =
     verdict?.remedy ?? pulsarRemedy(profiles[check.service], check) ?? remedyOfCheck(check, verdict);
-  // It works on this host too, and the other's agent may be too old to have it.
+  // It works on this host too.
   if (remedy.startsWith('agent orchestrator')) return remedy;
   // A replica's accounts are corrected on the primary, which that remedy says itself.
   return remedy === noAction || (verdict?.remedy && check.check === 'read-only')

@@ -30,7 +30,7 @@ export const remedyOfFailedStage = (name: string, own: string | undefined): stri
 const restart = (service: string): string => `agent restart ${service}`;
 const acknowledge = (): string => `${acknowledgeRecovery('UID')} # typed like this, it lists the UIDs`;
 
-/** By the name of the check. They also serve for agents of earlier releases, which send no remedies. */
+/** By the name of the check. */
 const byCheck: ReadonlyMap<string, (service: string) => string> = new Map([
   ['process', () => runCycle],
   ...['health', 'store', 'serving', 'write', 'router'].map((check) => [check, restart] as const),
@@ -51,7 +51,7 @@ type Reason = Reasons['verdicts'][number];
 
 /**
  * A check that is neither listed nor has a remedy says in its reason what to correct. `verdict`: absent if its host has sent no
- * reason, as an agent of an earlier release does not.
+ * reason.
  */
 export const remedyOfCheck = ({ service, check, level }: Checked, verdict: Reason | undefined): string =>
   verdict?.remedy ??

@@ -139,7 +139,7 @@ export const errant = (host: Host, service: string, { details }: OverviewInput):
   };
 };
 
-/** Agents of earlier releases do not tell this. The poll of the server is current, while the published status may be a cycle old. */
+/** The poll of the server is current, while the published status may be a cycle old. */
 export const haltOf = (host: Host, service: string): string | undefined =>
   host.status?.serving?.halted ?? serverReport.anyAge(host, service).halted;
 

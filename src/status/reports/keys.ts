@@ -25,7 +25,7 @@ export interface KeysReport {
   readonly weak: readonly WeakKey[];
   /** The keys that hold passwords of PostgreSQL. */
   readonly passwords: readonly string[];
-  /** The keys that hold passwords of users who can have two at once. Absent: none, or an older agent. */
+  /** The keys that hold passwords of users who can have two at once. */
   readonly userKeys?: readonly string[];
   /** A service, on whichever host, backs up with pgBackRest, which cannot change the key of a repository. */
   readonly repository: boolean;
@@ -59,7 +59,7 @@ const membersOf = (input: KeysInput): readonly MemberKeys[] => {
     const name = names[id] ?? id;
     if (status === undefined) return { name, because: `its agent does not answer (${silence})` };
     return status.keys === undefined
-      ? { name, because: 'its agent is starting, cannot read the secret, or needs an upgrade' }
+      ? { name, because: 'its agent is starting, or cannot read the secret' }
       : { name, keys: status.keys };
   };
   if (!hasPeers(config)) return [member(own.instance, own)];

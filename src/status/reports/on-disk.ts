@@ -27,15 +27,10 @@ export const differenceOf = (disk: OnDisk): Pick<Warning, 'because' | 'remedy'> 
         `is invalid, so the agent would not start again: ${disk.error}`,
         'agent config validate',
       );
-    case 'unknown':
-      return finding(
-        `may not be in force: the running agent is of an older release, and started before the last change of ${fileList(disk.files)}`,
-        restart,
-      );
   }
 };
 
-/** A host has not converged to files that are not in force. Earlier releases of `fleet wait` go by that, too. */
+/** A host has not converged to files that are not in force. */
 export const statusWith = (status: StatusReport, disk: OnDisk | undefined): StatusReport => {
   if (disk === undefined) return status;
   const difference = differenceOf(disk);

@@ -56,14 +56,12 @@ const states: readonly StageState[] = [
   'completed',
 ];
 
-const summaryOf = ({ stages, agent, hasGraph }: StagesReport): readonly string[] => {
+const summaryOf = ({ stages, agent }: StagesReport): readonly string[] => {
   const counts = states.flatMap((state) => {
     const count = stages.filter((stage) => stage.state === state).length;
     return count === 0 ? [] : [`${count} ${state}`];
   });
   const all = `${counted(stages.length, 'stage')}: ${counts.join(', ')}.`;
-  if (!hasGraph)
-    return [all, 'An older release saved this state, without the order of the stages and their durations.'];
   if (agent === undefined) return [`${all} No agent is running: this is what the last run left.`];
   return [`${all} Kept by ${agent.command ?? 'an agent'} (pid ${agent.pid}).`];
 };

@@ -25,8 +25,6 @@ export interface StagesReport {
   readonly schema: 'hostkeel/stages/1';
   /** The agent that acts on this host now. */
   readonly agent?: Acting;
-  /** False for a state that an older release wrote: it does not say what each stage needs. */
-  readonly hasGraph: boolean;
   /** Each comes after those that it needs. */
   readonly stages: readonly ShownStage[];
 }
@@ -42,6 +40,7 @@ export const inOrder = <Node extends StageNode>(nodes: readonly Node[]): readonl
   return nodes.flatMap(visit);
 };
 
+/** For a state that has the stages' records and no graph. */
 const bareNode = (name: string): StageNode => ({
   name,
   service: name.split('/')[0] ?? name,
@@ -86,7 +85,6 @@ const shown = (node: StageNode, state: AgentState, isActing: boolean, now: numbe
 export const stagesReport = (state: AgentState, agent: Acting | undefined, now: number): StagesReport => ({
   schema: 'hostkeel/stages/1',
   ...(agent === undefined ? {} : { agent }),
-  hasGraph: state.graph !== undefined,
   stages: inOrder(state.graph ?? Object.keys(state.stages).map(bareNode)).map((node) =>
     shown(node, state, agent !== undefined, now),
   ),

@@ -123,7 +123,6 @@ const stageOf = (service: UpService): ShownStage => {
 export const upStages = ({ services, pid, file }: UpReport): StagesReport => ({
   schema: 'hostkeel/stages/1',
   agent: { pid, command: 'agent up', config: file },
-  hasGraph: true,
   stages: inOrder(services.map(stageOf)),
 });
 

@@ -4,8 +4,11 @@ import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { table } from '../../../src/cli/commands/table.ts';
+import { fileDigests } from '../../../src/config/file-digests.ts';
+import { diskSource, readSources } from '../../../src/config/source.ts';
 import { controlRoutes } from '../../../src/daemon/http/routes.ts';
-import { close, listen, listenerFor, type Routes } from '../../../src/daemon/http/server.ts';
+import { close, json, listen, listenerFor, type Routes } from '../../../src/daemon/http/server.ts';
+import type { InForce } from '../../../src/model/in-force.ts';
 import { type Ran, run } from '../../unit/cli/commands/sample.ts';
 import { controlSample, type ToldControl, viewSample } from './view.ts';
 
@@ -50,6 +53,14 @@ api: { listen: '127.0.0.1:${ports[0]}', peer_listen: '127.0.0.1:${ports[1]}' }
 ${services}
 `;
 
+/** What a daemon reports whose configuration no test edits. */
+const unedited = async (root: string): Promise<InForce> => {
+  const file = join(root, 'loaded.yaml');
+  writeFileSync(file, 'services: {}\n');
+  const digests = fileDigests(await readSources(file, diskSource));
+  return { file, digests, started: {}, loaded: {}, applying: false, refused: false };
+};
+
 export const testHost = (): TestHost => {
   const root = mkdtempSync(join(tmpdir(), 'hostkeel-commands-'));
   const config = join(root, 'agent.yaml');
@@ -79,7 +90,9 @@ export const testHost = (): TestHost => {
     },
     daemon: async (routes) => {
       const control = controlSample();
-      const server = listenerFor(routes ?? controlRoutes(viewSample(), control), () => undefined);
+      const given = routes ?? controlRoutes(viewSample(), control);
+      const get = { '/configuration': async () => json(200, await unedited(root)), ...given.get };
+      const server = listenerFor({ ...given, get }, () => undefined);
       mkdirSync(join(root, 'run/hostkeel'), { recursive: true });
       await listen(server, { path: join(root, 'run/hostkeel/agent.sock') });
       closing.push(() => close(server));

@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import type * as z from 'zod';
 import { parseListing } from '../../../src/fleet/files/pull.ts';
 import { parseAnswers } from '../../../src/fleet/readiness/probe.ts';
-import { checksIn, statusIn, stepsIn, versionIn } from '../../../src/fleet/readiness/reports.ts';
+import { checksIn, statusIn, versionIn } from '../../../src/fleet/readiness/reports.ts';
 import { parseJobSummary } from '../../../src/fleet/remote/job.ts';
 import { formatSet, parseGtidSet } from '../../../src/lib/gtid-set.ts';
 import { parseJson } from '../../../src/lib/json.ts';
@@ -105,7 +105,7 @@ export const serviceTargets: Targets = {
       { converged: true, sentence: 'a', members: {}, stages: [], pending: [], cluster: overviewIn() },
     ],
     read: (input) =>
-      [checksIn, statusIn, stepsIn, versionIn]
+      [checksIn, statusIn, versionIn]
         .map((read) => read({ code: 0, stdout: String(input), stderr: '' }))
         .some(Boolean),
   },

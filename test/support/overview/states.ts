@@ -23,7 +23,7 @@ export interface Forced {
   readonly about?: Partial<HealthSummary>;
   readonly server?: JsonObject;
   readonly raft?: JsonObject;
-  /** `none`: its agent is of an older release. */
+  /** `none`: its agent reports none. */
   readonly durability?: { readonly [K in keyof DurabilityReport]?: DurabilityReport[K] | undefined } | 'none';
 }
 

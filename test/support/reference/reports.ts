@@ -68,7 +68,7 @@ export const reportsPage = async (): Promise<string> => {
       )
       .flatMap(sectionOf);
   return page('Reports and notes', [
-    'Every field may be absent, as it is from an earlier release. A field of the wrong type reads as absent, and loses only itself.',
+    'Every field may be absent. A field of the wrong type reads as absent, and loses only itself.',
     '## Reports',
     'An agent publishes one object for each service, below `services` on `/peer`. It is made of the reports that apply to the service.\n' +
       "A decision about a server's present state ignores a report that is older than [the lease and its margins](../internals/protocol.md#timing).",

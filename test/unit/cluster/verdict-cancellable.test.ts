@@ -32,6 +32,7 @@ const conditions = (view: Partial<HostView>) =>
     record: recordWith(),
     answering: ['i-1', 'i-2'],
     served: true,
+    since: 0,
     wall: failedAt + minute,
     ...view,
   });

@@ -29,7 +29,6 @@ const refusedStage = {
   exit: 'refused',
 };
 const edited = { converged: false, configuration: { because: 'a.yaml differs', remedy: 'agent once' } };
-const plan = (required: boolean) => said({ stages: [{ required, steps: [{ action: 'start web' }] }] });
 
 describe('a host with an agent', () => {
   it.each([
@@ -56,15 +55,7 @@ describe('a host with an agent', () => {
       /a.yaml/,
       false,
     ],
-    [
-      'its files are in force',
-      { status: status({ configuration: {} }), plan: said('') },
-      'converged',
-      /^$/,
-      false,
-    ],
-    ['an earlier release plans a step', { plan: plan(true) }, 'healthy', /on disk .*start web/, false],
-    ['an earlier release plans an optional step', { plan: plan(false) }, 'converged', /^$/, false],
+    ['its files are in force', { status: status({ configuration: {} }) }, 'converged', /^$/, false],
     ['a check is degraded', { check: checks('degraded') }, 'active', /degraded broker\/x: why/, false],
     ['the cluster is unknown', { cluster: checks('unknown') }, 'active', /unknown broker\/x/, false],
     [

@@ -10,7 +10,7 @@ import { needPlugin, withTunnel } from '../../../fleet/tunnel.ts';
 import { runAttached } from '../../../host/processes/attached.ts';
 import { reveal } from '../../../host/reveal.ts';
 import { isFields, parseJson } from '../../../lib/json.ts';
-import { type Exit, exitCodes, OperatorError, ProviderError } from '../../../model/errors.ts';
+import { type Exit, OperatorError, ProviderError } from '../../../model/errors.ts';
 import { docPage } from '../../../model/remedies.ts';
 import type { Secret } from '../../../model/secret.ts';
 import type { SqlUser, SqlUsersReport } from '../../../model/sql-access.ts';
@@ -59,11 +59,11 @@ const askHost = async (
   ]);
   const report = parseJson(stdout);
   if (code === 0 && isReport(report)) return report;
-  if (code === 0 || (code === exitCodes.usage.code && stderr.includes('--list-users')))
+  if (code === 0)
     throw new OperatorError(
       'unavailable',
-      "the host's agent is of a release that does not know agent sql --group",
-      `upgrade the hosts' agents (${docPage('operations')})`,
+      "the host's answer is not understood",
+      "use the hosts' release of agent",
     );
   ctx.stderr.write(stderr);
   return code;

@@ -1,9 +1,8 @@
 /** `agent once` and `agent status` beside a real daemon, whose files are edited. */
-import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { table } from '../../../../src/cli/commands/table.ts';
-import { acquireLock } from '../../../../src/host/lock/agent.ts';
 import type { StatusReport } from '../../../../src/status/reports/status.ts';
 import { type TestHost, testHost } from '../../../support/builders/host.ts';
 import { run } from './sample.ts';
@@ -157,21 +156,4 @@ describe('beside a daemon', () => {
     write('other.yaml', read('agent.yaml').replace('5m', '4m'));
     expect(await other()).toMatchObject({ code: 4, stderr: saying('other.yaml, which differs') });
   });
-});
-
-it('a daemon of an older release is trusted until a file is touched after its start', async () => {
-  const lock = 'run/hostkeel/agent.lock';
-  stopDaemon = acquireLock(at(lock)).release;
-  // These routes lack /configuration, as every release before it does.
-  await host.daemon();
-  expect(await status()).toMatchObject(inForce);
-  expect((await once()).code).toBe(0);
-  // The times of files are coarse.
-  do edit('first', 'second');
-  while (statSync(host.config).ctimeMs <= statSync(at(lock)).ctimeMs);
-  expect(await status()).toMatchObject({
-    converged: false,
-    configuration: { state: 'unknown', files: [host.config] },
-  });
-  expect(await once()).toEqual({ code: 4, stdout: '', stderr: saying('older release') });
 });

@@ -79,7 +79,7 @@ describe('without a daemon', () => {
     const stored = join(import.meta.dirname, '../../../fixtures/state/f010111-failed.json');
     copyFileSync(stored, join(host.root, 'var/lib/hostkeel/state.json'));
     const old = await stages();
-    expect(old).toMatchObject({ hasGraph: false, stages: { length: 5 } });
+    expect(old).toMatchObject({ stages: { length: 5 } });
     const plan = (await host.json(['plan'])) as StagesReport;
     expect(plan.stages.map((s) => s.name)).toEqual(expect.arrayContaining(old.stages.map((s) => s.name)));
     expect((await host.agent(['once', '--only', 'mysql/record'])).code).toBe(0);
@@ -116,15 +116,6 @@ it('a daemon runs the chosen stages only, and names itself to a second agent', a
     await running;
   }
 }, 60_000);
-
-it('says that a running agent without chosen stages is too old', async () => {
-  await host.configure(shop);
-  await host.daemon({ get: {}, post: {} });
-  expect(await host.agent(['once', '--only', 'db'])).toMatchObject({
-    code: 69,
-    stderr: expect.stringContaining('cannot run chosen stages'),
-  });
-});
 
 it.each([
   ['2', 0],

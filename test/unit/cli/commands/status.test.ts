@@ -60,7 +60,7 @@ describe('agent status', () => {
     });
   });
 
-  it('shows the host alone where the daemon is of an earlier release', async () => {
+  it('shows the host alone where the daemon gives no overview', async () => {
     const { '/overview': _, ...get } = routesOf(overviewIn()).get;
     await host.daemon({ get });
     expect(await host.agent(['status'])).toMatchObject({

@@ -44,7 +44,7 @@ const ended = (event: ClusterEvent): ClusterEvent => ({
   endedAt: event.at,
 });
 
-const cluster = async (older?: string) => {
+const cluster = async (withoutLog?: string) => {
   const root = mkdtempSync(join(tmpdir(), 'hostkeel-events-'));
   onTestFinished(() => rmSync(root, { recursive: true, maxRetries: 10 }));
   const clients = new Map<string, Peers>();
@@ -87,7 +87,7 @@ const cluster = async (older?: string) => {
       new AbortController().signal,
     );
     const view = viewSample({ ownStatus: () => agent.status });
-    const server = listenerFor(peerRoutes(self === older ? view : events.extend(view)), console.error);
+    const server = listenerFor(peerRoutes(self === withoutLog ? view : events.extend(view)), console.error);
     const port = await portOf(server, address);
     clients.set(self, createHttpPeers({ http: createHttp(), port }));
     const stop = () => close(server);
@@ -133,7 +133,7 @@ it('events spread unasked, wake no cycle, cost nothing at rest, and outlive all 
   expect((await next.events.report())?.unanswered).toEqual(['i-2', 'i-3']);
 });
 
-it('an older agent is named, and is not asked again and again', async () => {
+it('an agent that sends no events is named, and is not asked again and again', async () => {
   const { hosts, settle, count } = await cluster('i-3');
   await settle();
   count.requests = 0;

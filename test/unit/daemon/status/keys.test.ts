@@ -22,13 +22,13 @@ it('calls a service unfinished whose server is behind although no stage waits', 
   expect(decodeStatus(sent)).toMatchObject({ keys: { unfinished: ['a', 'b'] } });
 });
 
-it('lists a member with an older agent, and one that was not asked yet', () => {
+it('lists a member whose agent is starting, and one that was not asked yet', () => {
   const keys = { ids: {}, unfinished: [] };
   const facts = { ...by.facts(), peers: [by.peer('i-2')] };
   const own = by.peerStatus('i-1', { keys });
   expect(keysReport({ facts, own, names: {}, config: by.config(), services: [] }).members).toEqual([
     { name: 'i-1', keys },
-    { name: 'i-2', because: expect.stringContaining('needs an upgrade') },
+    { name: 'i-2', because: expect.stringContaining('is starting') },
     { name: 'i-3', because: expect.stringContaining('does not answer') },
   ]);
 });

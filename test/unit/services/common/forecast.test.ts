@@ -70,7 +70,9 @@ describe('the age of transaction ids', () => {
   it('is notified without the names of its users', async () => {
     const verdicts = await checksOf(agedBy(2.12e9), { defaults: 6 });
     const view = { self: 'i-1', incarnation: '', answering: [], served: true, wall: 0, record: undefined };
-    const firing = conditionsOf({ ...view, overview: overviewIn(), verdicts }).filter(({ holds }) => holds);
+    const firing = conditionsOf({ ...view, since: 0, overview: overviewIn(), verdicts }).filter(
+      ({ holds }) => holds,
+    );
     expect(firing.map(({ kind, severity }) => `${kind} ${severity}`)).toEqual([
       'forecast warning',
       'forecast critical',

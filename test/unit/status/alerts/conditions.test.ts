@@ -15,6 +15,7 @@ const holding = (view: Partial<HostView>) =>
     record: recordIn(),
     answering: ['i-2', 'i-3'],
     served: true,
+    since: 0,
     wall: 0,
     ...view,
   }).flatMap(({ kind, severity, holds }) => (holds ? [`${kind} ${severity}`] : []));

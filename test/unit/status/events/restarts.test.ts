@@ -124,7 +124,7 @@ it('a power loss of all hosts is one event, and one host after the other is none
   expect(allHostsLost([lost('a', 10, 50), lost('b', 12, 60), lost('c', 70, 90)], hosts)).toEqual([]);
 });
 
-it("an event keeps its cause beside an older agent's copy", () => {
+it('an event keeps its cause beside a copy without one', () => {
   const event = lost('a', 10, 50);
   const older = decodeEvents([{ ...event, cause: undefined, downSince: undefined }]);
   expect(mergeEvents(older, decodeEvents([event]), older)).toEqual([event]);

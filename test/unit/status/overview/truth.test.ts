@@ -80,7 +80,7 @@ describe('the overview of a primary with two replicas', () => {
     expect(overviewIn({ hosts: { 'i-2': justStarted } }).outcome).toBe('pass');
   });
 
-  it('evaluates agents of an earlier release by what they publish, and names them by their address', () => {
+  it('evaluates agents that send no summary by what they publish, and names them by their address', () => {
     const withOld = (host: forced.Forced) => {
       const input = inputIn();
       const { about: _, serving: __, ...status } = forced.statusIn('i-2', host);
