@@ -33,6 +33,7 @@ import { openListeners } from './http/listeners.ts';
 import type { Control } from './http/routes.ts';
 import { Loop, type LoopDeps } from './loop.ts';
 import { type LoopParts, runLoops } from './loops.ts';
+import { ChangeOver, type ChangeOverDeps } from './operations/change-over.ts';
 import { ClusterPauses, type ClusterPausesDeps } from './operations/cluster-pause.ts';
 import { controlOf, withClusterCommands } from './operations/control.ts';
 import { copiesOf } from './operations/copies.ts';
@@ -88,6 +89,7 @@ export interface DaemonDeps
   readonly roles: ClusterPausesDeps['roles'];
   readonly departs: DepartureDeps['departs'];
   readonly notice: NoticesDeps['notice'];
+  readonly launchImages: ChangeOverDeps['launchImages'];
   readonly keyOf: ViewDeps['keyOf'];
   readonly proofs: ViewDeps['proofs'];
   readonly news: OwnNews;
@@ -188,6 +190,7 @@ const loopDepsOf = (
     overviews,
     termination,
     maintenance,
+    changeOver,
     root,
   }: {
     alerts: Alerts;
@@ -195,6 +198,7 @@ const loopDepsOf = (
     overviews: OverviewReader;
     termination: TerminationSwitchover;
     maintenance: RestartSwitchover;
+    changeOver: ChangeOver;
     root: RootReplacement;
   },
 ): Omit<LoopDeps, 'wakeups' | 'supervision' | 'takeHooks'> => ({
@@ -211,6 +215,7 @@ const loopDepsOf = (
     checkFencingSetup({ board, agent }, missingCloser).catch(() => undefined);
     termination.check(snapshot.facts);
     void maintenance.check(snapshot);
+    void changeOver.check(snapshot.facts);
     root.tend();
     return ended(snapshot);
   },
@@ -248,16 +253,18 @@ export const runDaemon = async (deps: DaemonDeps, signal: AbortSignal): Promise<
   const upgrade = new Upgrade({ ...deps, wakeups, cycle: controls.cycle, requester });
   const disk: DiskWatch = new DiskWatch({ ...deps, wakeups, requester });
   const backlog = new BacklogWatch({ ...deps, answers });
+  const announce = (summary: string): void => {
+    log.info({}, summary);
+    events.record({ kind: 'configuration', summary });
+  };
   const configured = new ConfigurationWatch({
     ...deps,
     board,
     wakeups,
     reload: () => configuration.reload(),
-    announce: (summary) => {
-      log.info({}, summary);
-      events.record({ kind: 'configuration', summary });
-    },
+    announce,
   });
+  const changeOver = new ChangeOver({ ...deps, announce });
   const switchesTo = () => controls.switchover.target;
   const { view, overviews } = overviewViewOf({
     ...deps,
@@ -267,6 +274,7 @@ export const runDaemon = async (deps: DaemonDeps, signal: AbortSignal): Promise<
     imageBuiltAt: imageBuiltAt(paths.root),
     guard,
     switchesTo,
+    oldImage: () => changeOver.oldImage,
     notices,
     disk,
     backlog,
@@ -310,7 +318,7 @@ export const runDaemon = async (deps: DaemonDeps, signal: AbortSignal): Promise<
     copiesOf({ agent, log, keys: () => view.peerKey()?.copyKeys() ?? [] }),
   );
   const cycles = new Loop({
-    ...loopDepsOf(deps, board, { alerts, imageCheck, overviews, termination, maintenance, root }),
+    ...loopDepsOf(deps, board, { alerts, imageCheck, overviews, termination, maintenance, changeOver, root }),
     wakeups,
     supervision,
     takeHooks,

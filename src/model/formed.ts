@@ -7,6 +7,12 @@
 export const formedNow = { database: 8, pulsar: 3 } as const;
 
 export interface DatabaseFacts {
+  /** Commits are lossless also before a change-over. */
+  readonly wasLossless: boolean;
+  /** Five voters wait for two replicas also before a change-over. */
+  readonly waitedForTwo: boolean;
+  /** MySQL and MariaDB had TLS from the start, so no outsider uses the agent's accounts without a member's certificate. */
+  readonly hadTls: boolean;
   /** The servers' settings suit the machine. */
   readonly isTuned: boolean;
   /** The servers count what each statement costs. */
@@ -19,6 +25,9 @@ export interface DatabaseFacts {
 
 /** `stored`: the number of a database cluster, or of a single server's data. The oldest have none. */
 export const databaseFactsOf = (stored = 0): DatabaseFacts => ({
+  wasLossless: stored >= 1,
+  waitedForTwo: stored >= 5,
+  hadTls: stored >= 3,
   isTuned: stored >= 6,
   countsStatements: stored >= 7,
   hadBackupDefaults: stored >= 8,

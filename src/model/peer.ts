@@ -67,6 +67,8 @@ export interface HealthSummary {
   readonly lease?: 'held' | 'lost';
   /** The target instance of a switchover that was requested on this host. */
   readonly switchesTo?: string;
+  /** On the primary of a cluster that has yet to change over: why a new host might not get this release. */
+  readonly oldImage?: string;
 }
 
 /** Why the stages and checks of a health summary are as they are. These texts may quote rows. */

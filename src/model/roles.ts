@@ -24,7 +24,7 @@ export interface HolderTerms {
 
 /** What is decided once, when a cluster forms. It is stored in the first claim and in the data, and so in every backup. */
 export interface Origin {
-  /** The generation of defaults that the cluster gets. A cluster without an origin keeps those of release 0.2.0. */
+  /** `formed.ts` decodes it. A cluster without an origin has 0. */
   readonly defaults: number;
   /** Its data came from a server that no agent had set up. */
   readonly adopted: boolean;
@@ -48,6 +48,8 @@ export interface ClaimEntry {
   readonly terms: HolderTerms;
   /** Only in the claims of a cluster that had no primary yet. */
   readonly origin?: Origin;
+  /** In the same claims: the cluster forms with the present defaults, whatever its data's origin is. */
+  readonly safeDefaults?: true;
   /** The holder acknowledges a commit only after so many other voters have received it, for the whole epoch. */
   readonly lossless?: { readonly acks: number };
   /** Why the holder may become writable without proving that it has every acknowledged commit. */
@@ -184,6 +186,9 @@ export interface OnceEntry {
   /** The result, if the task was to decide this. */
   readonly origin?: PulsarOrigin;
 }
+
+/** The task whose entry begins a cluster's change-over (the change-over rule in docs/internals/protocol.md). */
+export const changeOverTask = 'hostkeel.change-over';
 
 /** An operator's order that the cluster begin again from a backup. */
 export type Rewind = {

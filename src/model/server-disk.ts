@@ -16,8 +16,8 @@ export interface ServerDisk {
   readonly user: string;
   /** Directories of the data and the log, which may be on different disks. */
   readonly paths: readonly string[];
-  /** The option `disk_failover`. */
-  readonly failover: boolean | undefined;
+  /** The option `disk_failover`, or its default. */
+  readonly failover: boolean;
   /** The query writes nothing, not even a temporary table. */
   readonly waiting: {
     readonly target: { readonly socket: string; readonly replication?: true };

@@ -86,6 +86,8 @@ const act = async (ctx: CommandContext, log: Log): Promise<void> => {
         roles: () => agent.assembled && writingOf(agent.assembled),
         departs: async (limits) => agent.assembled?.ports.cloud.departs(limits) ?? false,
         notice: async (limits) => agent.assembled?.ports.cloud.notice(limits),
+        launchImages: async (identity, limits) =>
+          agent.assembled?.ports.cloud.launchImages(identity, limits) ?? [{}],
         keyOf: peerKeyOf,
         proofs,
         news: opened.news,

@@ -73,6 +73,7 @@ export const isStoredClaim = entryGuard<StoredClaim>({
   adopted: z.optional(z.boolean()),
   terms: z.optional(termsShape),
   origin: z.optional(z.object({ defaults: count, adopted: z.boolean() })),
+  safeDefaults: z.optional(z.literal(true)),
   lossless: z.optional(z.object({ acks: count })),
   unproved: z.optional(line),
   elected: z.optional(line),

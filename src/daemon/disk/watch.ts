@@ -13,7 +13,6 @@ import {
   whyPrimaryStays,
 } from '../../failover/disk/decide.ts';
 import { diskReport } from '../../failover/disk/report.ts';
-import { clusterHasDefault } from '../../failover/lossless/origin.ts';
 import { movableEpoch } from '../../failover/members/leaving.ts';
 import type { ServerReport } from '../../failover/role/server-report.ts';
 import type { Wakeups } from '../../host/clock/wakeups.ts';
@@ -110,14 +109,9 @@ export class DiskWatch {
   /** Adds what is known now to the reports of the last pass. */
   amend(reports: ServiceReports): ServiceReports {
     if (this.#server === undefined) return reports;
-    const { service, disk, facts, isWritable, givesWay } = this.#server;
+    const { service, disk, isWritable, givesWay } = this.#server;
     const { room, isStalled, isTesting, isTested } = this.#sensor;
     const resigned = this.#resigned()?.epoch;
-    const record = lastKnown(facts.roles)?.value;
-    const isOlder =
-      record !== undefined &&
-      lastActivated(record) !== undefined &&
-      !clusterHasDefault(record, 'diskFailover');
     const now = diskReport.write({
       diskPath: disk.paths[0],
       diskFreeBytes: room?.freeBytes,
@@ -128,7 +122,6 @@ export class DiskWatch {
       diskTested: isTested || undefined,
       commitsHang: this.hang,
       resigned,
-      diskFailoverUnset: (isOlder && disk.failover === undefined) || undefined,
     });
     const amended = (report: object): object => ({
       ...Object.fromEntries(
@@ -182,7 +175,7 @@ export class DiskWatch {
       disk,
       facts,
       isWritable: typeof guarded === 'object' && guarded.open,
-      givesWay: disk.failover ?? clusterHasDefault(lastKnown(facts.roles)?.value, 'diskFailover'),
+      givesWay: disk.failover,
     };
   }
 

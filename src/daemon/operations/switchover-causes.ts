@@ -47,7 +47,7 @@ export const causes = {
     started: { firstMs: minute, capMs: hour },
     fromAnyHost: true,
   },
-  /** The primary's server has to restart, in a maintenance window or for a stored configuration. */
+  /** The primary's server has to restart, in a maintenance window, for a stored configuration or for a change-over. */
   restart: {
     rank: 'routine',
     refusedMs: 30 * second,

@@ -1,12 +1,14 @@
 /**
  * Asks for a switchover when the primary's restart is pending in an open maintenance window, or ends the rollout of a stored
- * configuration. The former primary then restarts in its turn, like any replica.
+ * configuration or a change-over. The former primary then restarts in its turn, like any replica.
  */
+
 import type { Snapshot } from '../../engine/cycle/snapshot.ts';
 import { maintenanceObstacle, needsSwitchover } from '../../failover/switchover/maintenance.ts';
 import { isOpen, type ScheduledRestart } from '../../model/maintenance.ts';
 import { scheduledRestarts } from '../../model/plan.ts';
 import type { RunningAgent } from '../agent.ts';
+import { changeOverRestart } from './change-over.ts';
 import type { OperationDeps } from './operation.ts';
 import type { SwitchoverRequester } from './switchover-requester.ts';
 
@@ -27,11 +29,11 @@ export class RestartSwitchover {
   }
 
   /** Call after each cycle, without waiting: the switchover needs a cycle of its own. Never rejects. */
-  async check({ facts, outcome }: Pick<Snapshot, 'facts' | 'outcome'>): Promise<void> {
+  async check({ facts, plan, outcome }: Pick<Snapshot, 'facts' | 'plan' | 'outcome'>): Promise<void> {
     const { clock, agent, requester } = this.#deps;
     const { wall, mono } = clock.now();
     const inWindow = scheduledRestarts(outcome.stages).find((restart) => isOpen(restart, wall));
-    const due = inWindow ?? this.#deps.due?.();
+    const due = inWindow ?? this.#deps.due?.() ?? changeOverRestart({ facts, plan });
     const own = due && agent.status;
     if (
       !due ||

@@ -25,6 +25,7 @@ export interface AboutInput {
   readonly now: Instant;
   readonly lease: LeaseView | undefined;
   readonly switchesTo: string | undefined;
+  readonly oldImage?: string | undefined;
 }
 
 /** The failed and waiting stages to report. A waiting optional stage is included only if it is what blocks a required one. */
@@ -46,7 +47,7 @@ const stagesOf = (stages: readonly StageResult[]): HealthSummary['stages'] => {
 
 const maxPublishedParts = 5;
 
-export const aboutOf = ({ hostname, board, now, lease, switchesTo }: AboutInput): HealthSummary => {
+export const aboutOf = ({ hostname, board, now, lease, switchesTo, oldImage }: AboutInput): HealthSummary => {
   const { latest } = board;
   const pending = (latest?.outcome.stages ?? [])
     .flatMap((stage) => stage.pending.map(({ subject }) => subject))
@@ -75,6 +76,7 @@ export const aboutOf = ({ hostname, board, now, lease, switchesTo }: AboutInput)
       ? {}
       : { lease: lease.kind === 'held' ? 'held' : 'lost' }),
     ...(switchesTo === undefined ? {} : { switchesTo }),
+    ...(oldImage === undefined ? {} : { oldImage }),
   };
 };
 

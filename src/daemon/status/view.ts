@@ -55,6 +55,7 @@ export interface ViewDeps {
   readonly backlog?: Pick<BacklogWatch, 'amend'>;
   /** The instance that this agent's switchover is making the primary. */
   readonly switchesTo?: () => string | undefined;
+  readonly oldImage?: () => string | undefined;
 }
 
 const askServing = async (deps: ViewDeps, signal: AbortSignal): Promise<Serving | undefined> => {
@@ -104,7 +105,7 @@ const keyFor = (deps: ViewDeps): PeerKey | undefined => {
 };
 
 const aboutOwn = (
-  { agent, board, clock, guard, switchesTo, imageBuiltAt }: ViewDeps,
+  { agent, board, clock, guard, switchesTo, oldImage, imageBuiltAt }: ViewDeps,
   arbiter: ArbiterProbe,
   starts: RestartProbe,
 ): Pick<PeerStatus, 'about'> => {
@@ -117,6 +118,7 @@ const aboutOwn = (
     now: clock.now(),
     lease: guard?.view,
     switchesTo: switchesTo?.(),
+    oldImage: oldImage?.(),
   });
   const image = imageBuiltAt && imageAge(imageBuiltAt, clock.now().wall, agent.config.host.imageMaxAgeMs);
   return { about: { ...arbiter.amend(starts.amend(summary)), ...(image && { image }) } };

@@ -125,6 +125,7 @@ const claim = (input: RoleInput, entry: VotersEntry, epoch: number, because: str
     ...(input.local.adopted ? { adopted: true } : {}),
     ...(input.local.copiesSource && { standby: true }),
     terms: holderTerms(),
+    safeDefaults: true,
     ...durabilityOf(input, entry),
     baseGtid: input.local.executed,
     voters: entry.number,

@@ -12,7 +12,4 @@ export const diskReport = declareReport("A database server's disk and commits, a
   diskTested: field.flag('its disk has just completed a test write'),
   commitsHang: field.text('on the primary: why commits hang: `stalled`, `full`, `replicas`, `lock` or `log`'),
   resigned: field.number('the epoch that it has given up, because its disk is stalled or full'),
-  diskFailoverUnset: field.flag(
-    'its cluster is older than `disk_failover`, and its configuration makes no choice',
-  ),
 });

@@ -9,6 +9,7 @@ import { lastKnown } from '../../model/reading.ts';
 import { enableRecoveries, endDowntime, restoreAccess } from '../../model/remedies.ts';
 import type { Voter } from '../../model/roles.ts';
 import type { Objection } from '../../model/switchover.ts';
+import { notLosslessYet } from '../election/outage.ts';
 import { moving } from '../switchover/decide.ts';
 import { publishedOf, type SwitchoverSnapshot, seenAt } from '../switchover/snapshot.ts';
 import type { DrillInput } from './case.ts';
@@ -48,7 +49,7 @@ const withoutBallots = (
   });
   return out.map((voter) => ({
     because: `the agent of ${nameOfVoter(voter)} takes no part in elections`,
-    remedy: 'upgrade that agent to this version, and set failover: agents in the options of mysql there',
+    remedy: 'upgrade that agent, and give mysql there the same option failover as on the other hosts',
     part: 'agents',
     instances: [voter.instance],
   }));
@@ -92,7 +93,10 @@ export const bansOf = (
     : [
         {
           because: `the agents would not elect a primary: ${election.forbidden}`,
-          remedy: `${liftBan(election, primary)} # if Orchestrator is down, start it first`,
+          remedy:
+            election.forbidden === notLosslessYet
+              ? 'agent status # it says what that waits for'
+              : `${liftBan(election, primary)} # if Orchestrator is down, start it first`,
         },
       ];
 

@@ -7,7 +7,15 @@ import { receivedIn, type VoterReport, type VoterReports } from '../lossless/vot
 import { whyLastChoice } from '../premises/report.ts';
 import { freshServer } from '../role/server-report.ts';
 import type { RoleInput } from '../role/types.ts';
-import { isGone, isLeaving, isPassive, isUnequipped, peerOf, reportsOf } from '../role/voters.ts';
+import {
+  hasOutdatedAgent,
+  isGone,
+  isLeaving,
+  isPassive,
+  isUnequipped,
+  peerOf,
+  reportsOf,
+} from '../role/voters.ts';
 
 const isPaused = (input: RoleInput, instance: string): boolean =>
   instance === input.self.instance ? input.paused === true : peerOf(input, instance)?.status?.paused === true;
@@ -27,6 +35,7 @@ const mayServe = (input: RoleInput, { voter: { instance, address }, readOnly }: 
   !isLeaving(input, instance) &&
   !isPaused(input, instance) &&
   !isPassive(input, instance) &&
+  !hasOutdatedAgent(input, instance) &&
   !isBlank(input, instance) &&
   !arbiter.isBarred(input, address);
 

@@ -13,6 +13,7 @@ import { lastKnown } from '../../model/reading.ts';
 import { staleAfterMs } from '../../model/report.ts';
 import type { ClaimEntry, RoleRecord } from '../../model/roles.ts';
 import { arbiter } from '../arbiter/rules.ts';
+import { changeOverReport } from '../change-over/report.ts';
 import { diskReport } from '../disk/report.ts';
 import { trackAnnouncement } from '../lossless/announcement.ts';
 import { keepReports } from '../lossless/last-reports.ts';
@@ -38,6 +39,8 @@ export const patienceMs = {
   /** After a power cut of all hosts the arbiter may only be slow to start. */
   coldStart: 30_000,
 } as const;
+
+export const notLosslessYet = 'automatic failover begins once commits are lossless';
 
 interface Seen {
   readonly input: ElectionInput;
@@ -163,7 +166,9 @@ export const trackElection = (tracked: Tracked | undefined, snapshot: ElectionIn
   const { mono } = snapshot.at;
   const votes = newestVoters(record)?.members.some(({ instance }) => instance === snapshot.self) === true;
   const orders = arbiter.trackOrders(before?.orders, snapshot, seen.address);
-  const forbidden = arbiter.banOn(orders, seen.address, snapshot.at.wall);
+  const forbidden = changeOverReport.decode(snapshot.own).awaitsLossless
+    ? notLosslessYet
+    : arbiter.banOn(orders, seen.address, snapshot.at.wall);
   const hasSeenPrimary = before?.hasSeenPrimary === true || seen.report?.readOnly === false;
   const isColdStart =
     !hasSeenPrimary && arbiter.isStarting(before, snapshot) && !isUnderWay(snapshot, opened);

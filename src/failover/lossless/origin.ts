@@ -1,6 +1,8 @@
-/** Finds a cluster's generation of defaults in its record, and derives the durability that it is to have. Pure. */
+/** Finds a cluster's origin in its record, and derives the durability that it is to have. Pure. */
 
+import { hasSafeDefaults } from '../../cluster/record/change-over.ts';
 import { newestVoters } from '../../cluster/voters/listed.ts';
+import { type DatabaseFacts, databaseFactsOf } from '../../model/formed.ts';
 import { type DatabaseDefault, hasDefault } from '../../model/generations.ts';
 import type { Origin, RoleRecord } from '../../model/roles.ts';
 
@@ -28,6 +30,13 @@ export const isSecureByDefault = (record: RoleRecord, bringsData = false): boole
   return origin !== undefined && hasDefault('tls', origin.defaults) && !origin.adopted;
 };
 
+export const factsOf = (record: RoleRecord | undefined): DatabaseFacts =>
+  databaseFactsOf(originOf(record)?.defaults);
+
+/** Whether the data came from a server that no agent had set up. A claim without an origin says that in its reason. */
+export const isAdopted = (record: RoleRecord): boolean =>
+  originOf(record)?.adopted ?? record.writers.some(({ reason }) => reason === 'first epoch, adopted data');
+
 /** With fewer voters, a lossless primary would take no commit while its only replica is away. */
 export const leastVoters = 3;
 
@@ -44,10 +53,10 @@ interface Choice {
 export const wantedDurability = (
   { option, fencing }: Choice,
   record: RoleRecord | undefined,
-  isNew = clusterHasDefault(record, 'losslessCommits'),
+  hasDefault = hasSafeDefaults(record) || factsOf(record).wasLossless,
 ): Durability => {
   const isAlone = record !== undefined && newestVoters(record)?.members.length === 1;
   if (option === 'lossless') return isAlone ? 'async' : option;
   if (option !== undefined) return option === 'default' ? 'async' : option;
-  return isNew && fencing === 'strict' && sizeOf(record) >= leastVoters ? 'lossless' : 'async';
+  return hasDefault && fencing === 'strict' && sizeOf(record) >= leastVoters ? 'lossless' : 'async';
 };

@@ -1,12 +1,13 @@
 /** Decides whether the epoch that this server claims is lossless (the durability rule in docs/internals/protocol.md). Pure. */
 
 import { quorumOf } from '../../cluster/members/digest.ts';
+import { hasSafeDefaults } from '../../cluster/record/change-over.ts';
 import { highestClaim, lastActivated } from '../../cluster/record/epochs.ts';
-import { hasDefault } from '../../model/generations.ts';
-import type { ClaimEntry, Origin, RoleRecord, VotersEntry } from '../../model/roles.ts';
+import { newestVoters } from '../../cluster/voters/listed.ts';
+import type { ClaimEntry, RoleRecord, VotersEntry } from '../../model/roles.ts';
 import { freshServer } from '../role/server-report.ts';
 import type { RoleDecision, RoleInput } from '../role/types.ts';
-import { leastVoters, originOf, wantedDurability } from './origin.ts';
+import { factsOf, leastVoters, wantedDurability } from './origin.ts';
 
 type Terms = ClaimEntry['lossless'];
 
@@ -14,16 +15,14 @@ type Terms = ClaimEntry['lossless'];
  * Acknowledgements per commit. Any majority must be able to commit. Four voters keep what they have, because a list has that size
  * while a host is replaced.
  */
-const acksOf = (
-  { durability }: RoleInput,
-  origin: Origin | undefined,
-  { members }: VotersEntry,
-  before = 1,
-): number => {
-  const wanted = members.length === 4 ? before : quorumOf(members.length) - 1;
-  const most = hasDefault('twoAcknowledgements', origin?.defaults) ? (durability?.mostAcks ?? 1) : 1;
-  return Math.max(1, Math.min(wanted, most));
-};
+const acksOf = ({ members }: VotersEntry, most = 1, before = 1): number =>
+  Math.max(1, Math.min(members.length === 4 ? before : quorumOf(members.length) - 1, most));
+
+const allowsTwo = (record: RoleRecord): boolean => hasSafeDefaults(record) || factsOf(record).waitedForTwo;
+
+/** Whether a lossless cluster is to wait for two replicas, if its servers can. */
+export const waitsForTwo = (record: RoleRecord): boolean =>
+  allowsTwo(record) && (newestVoters(record)?.members.length ?? 0) >= 5;
 
 const othersOf = (input: RoleInput, { members }: VotersEntry) =>
   members
@@ -42,7 +41,7 @@ export const nextTerms = (input: RoleInput, record: RoleRecord, entry: VotersEnt
   if (!wantsLossless(input, record)) return undefined;
   // A successor finishes the change that a primary has claimed. Each try costs an activation.
   const before = lastActivated(record)?.lossless ?? highestClaim(record)?.lossless;
-  const acks = acksOf(input, originOf(record), entry, before?.acks);
+  const acks = acksOf(entry, allowsTwo(record) ? input.durability?.mostAcks : 1, before?.acks);
   if (before !== undefined && acks <= before.acks) return { acks };
   const reports = othersOf(input, entry).map(({ durability }) => durability);
   const isReady =
@@ -60,12 +59,12 @@ export const firstTerms = (input: RoleInput, entry: VotersEntry): Terms => {
   if (durability?.report.capable !== true || (local.adopted && local.restored === undefined))
     return undefined;
   const size = entry.members.length;
-  const isDefault = durability.origin !== undefined && fencing === 'strict' && size >= leastVoters;
+  const isDefault = fencing === 'strict' && size >= leastVoters;
   const isWanted = durability.option === undefined ? isDefault : durability.option === 'lossless' && size > 1;
-  const isOlder = othersOf(input, entry).some(
+  const isUnable = othersOf(input, entry).some(
     (reported) => reported.executed !== undefined && !reported.durability?.capable,
   );
-  return isWanted && !isOlder ? { acks: acksOf(input, durability.origin, entry) } : undefined;
+  return isWanted && !isUnable ? { acks: acksOf(entry, durability.mostAcks) } : undefined;
 };
 
 /**

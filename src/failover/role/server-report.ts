@@ -93,7 +93,6 @@ export const serverReport = declareReport('A replicated database server', {
     'it is the primary, and stays read-only to give a copy, because no other voter could acknowledge',
   ),
   nearlyFull: field.flag('on a replica: under 5 % of its disk is free'),
-  tlsUnset: field.flag('it has no TLS, and its configuration makes no choice'),
   hasSource: field.flag('its configuration has the option `source`'),
   source: z
     .object({

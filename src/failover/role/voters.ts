@@ -4,10 +4,12 @@
  */
 
 import { nameOfVoter, quorumOf } from '../../cluster/members/digest.ts';
+import { isOutdatedAgent } from '../../cluster/record/change-over.ts';
 import { acknowledgedUnder, clusterStatuses, knownUnder } from '../../cluster/record/epochs.ts';
 import { showDuration } from '../../lib/quantity.ts';
 import type { Member } from '../../model/membership.ts';
 import type { PeerAnswer, PeerStatus } from '../../model/peer.ts';
+import { lastKnown } from '../../model/reading.ts';
 import { isFreshStatus, type Reporter } from '../../model/report.ts';
 import type { ClaimEntry, Voter, VotersEntry } from '../../model/roles.ts';
 import { freshServer, serverReport } from './server-report.ts';
@@ -41,6 +43,9 @@ export const executedForRepair = (
 
 export const isPassive = (input: RoleInput, instance: string): boolean =>
   (instance === input.self.instance ? input.local : freshServer(input, instance)).passive !== undefined;
+
+export const hasOutdatedAgent = (input: RoleInput, instance: string): boolean =>
+  isOutdatedAgent(lastKnown(input.roles)?.value, answerOf(input, instance)?.status);
 
 /** What a voter's agent has published, however old. */
 export const reportsOf = (input: RoleInput, instance: string): Reporter =>

@@ -1,6 +1,7 @@
 /** Which voters may become the primary in a switchover, and which is best: one that stays, and that clients reach. Pure. */
 
 import { nameOfVoter } from '../../cluster/members/digest.ts';
+import { isOutdatedAgent } from '../../cluster/record/change-over.ts';
 import { raftReport } from '../../cluster/reports/raft.ts';
 import { serviceReport } from '../../cluster/reports/service.ts';
 import { isDue, noticeText } from '../../model/notice.ts';
@@ -98,7 +99,8 @@ const byAgent = (snapshot: SwitchoverSnapshot, voter: Voter): string | undefined
   const status = statuses.get(voter.instance);
   if (status === undefined) return 'its agent does not answer';
   if (status.paused === true) return 'its agent is paused';
-  if (snapshot.byAgents && status.ballot === undefined) return 'its agent does not have failover: agents';
+  if (isOutdatedAgent(lastKnown(facts.roles)?.value, status)) return 'its agent has to be upgraded';
+  if (snapshot.byAgents && status.ballot === undefined) return 'its agent takes no part in elections';
   if (status.record !== 'read' || status.acknowledged !== top.epoch)
     return `its agent has not acknowledged epoch ${top.epoch}`;
   return undefined;

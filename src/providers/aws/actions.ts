@@ -70,7 +70,7 @@ export const iamActions = {
   },
 } as const;
 
-/** Only `agent doctor` reads these, to review how the cluster is set up. A host works without them. */
+/** `agent doctor` reads these to review how the cluster is set up, and a change-over reads the image. A host works without them. */
 export const reviewActions = {
   group: [
     'autoscaling:DescribeInstanceRefreshes',
@@ -81,6 +81,7 @@ export const reviewActions = {
     'elasticloadbalancing:DescribeTargetGroupAttributes',
     'elasticloadbalancing:DescribeTargetGroups',
   ],
+  image: ['ec2:DescribeImages'],
   bucket: ['s3:GetBucketVersioning', 's3:GetLifecycleConfiguration'],
 } as const;
 

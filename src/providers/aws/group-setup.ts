@@ -38,7 +38,7 @@ export const readRefresh = async ({ clients, call }: AwsSource, { AutoScalingGro
 };
 
 /** The versions that the group launches from. None for a group with a launch configuration. */
-export const readTemplates = async ({ clients, call }: AwsSource, group: GroupSetup) => {
+export const readTemplates = async ({ clients, call }: AwsSource, group: GroupSetup, resolves?: true) => {
   const { sdk, ec2 } = await clients.review();
   const mixed = group.MixedInstancesPolicy?.LaunchTemplate;
   const named = [
@@ -52,6 +52,8 @@ export const readTemplates = async ({ clients, call }: AwsSource, group: GroupSe
     const command = new sdk.DescribeLaunchTemplateVersionsCommand({
       ...which,
       Versions: [Version || '$Default'],
+      // The template may name a parameter of SSM instead of an image.
+      ResolveAlias: resolves,
     });
     return call('ec2:DescribeLaunchTemplateVersions', (abortSignal) => ec2.send(command, { abortSignal }));
   });

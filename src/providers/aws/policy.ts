@@ -154,6 +154,7 @@ const scopes: { readonly [A in IamAction]: (names: PolicyNames) => Scope } = {
   'ec2:DescribeInstances': group,
   'autoscaling:DescribeInstanceRefreshes': reviewGroup,
   'autoscaling:DescribeLifecycleHooks': reviewGroup,
+  'ec2:DescribeImages': reviewGroup,
   'ec2:DescribeLaunchTemplateVersions': reviewGroup,
   'elasticloadbalancing:DescribeLoadBalancerAttributes': reviewGroup,
   'elasticloadbalancing:DescribeLoadBalancers': reviewGroup,
@@ -329,7 +330,10 @@ export const policyFor = (names: PolicyNames): Policy => {
       Sid: `${statement.Sid}${n === 0 ? '' : n + 1}`,
     }));
   });
-  const forReview = names.reviews && names.cluster.provider === 'aws-asg' ? reviewActions.group : [];
+  const forReview =
+    names.reviews && names.cluster.provider === 'aws-asg'
+      ? [...reviewActions.group, ...reviewActions.image].toSorted()
+      : [];
   const forTopic = names.topic === undefined ? [] : [encryptNotifications(names, names.topic)];
   const forSecret = names.secrets.provider === 'aws-secrets-manager' ? [decryptSecret(names)] : [];
   return {

@@ -19,6 +19,13 @@ export interface Hook {
   readonly again?: true;
 }
 
+/** An image from which the cloud would start a new member. Each field is absent if the cloud does not tell it. */
+export interface LaunchImage {
+  readonly id?: string | undefined;
+  /** That of its agent. */
+  readonly release?: string | undefined;
+}
+
 /** This host's identity and its cluster's members. An incomplete or empty answer is a ProviderError, never a list. */
 export interface Cloud {
   identify(ctx: CallContext): Promise<Identity>;
@@ -31,6 +38,8 @@ export interface Cloud {
   notice(ctx: CallContext): Promise<Notice | undefined>;
   /** All members, sorted by id. Reads every page, and looks up the addresses in batches. */
   members(identity: Identity, ctx: CallContext): Promise<MemberList>;
+  /** Those of this host's group. None where people set the hosts up. */
+  launchImages(identity: Identity, ctx: CallContext): Promise<readonly LaunchImage[]>;
   /**
    * Sets one tag of a member; idempotent. A cloud without tags rejects with a ProviderError. With `rehearsed`, it only tests
    * the permission.

@@ -95,6 +95,8 @@ export const createStatic = (cluster: ClusterConfig, local: () => Local): Cloud 
     return { group: cluster.name, incarnation: cluster.incarnation, desired: members.length, members };
   },
 
+  launchImages: async () => [],
+
   async tag({ instance }) {
     throw new ProviderError('invalid', `static member ${instance} has no tags`, 'set options.tags to false');
   },

@@ -1,4 +1,5 @@
 /** Predicts which keys a record can get next. That works because keys are numbered and entries never change. Pure. */
+import { changeOverTask } from '../../model/roles.ts';
 
 /** Kinds whose numbers are consecutive. */
 const counted = ['writer', 'voters', 'ticket', 'pause'] as const;
@@ -14,6 +15,9 @@ const numbered =
 const inSeries = /^(slots\/[^/]+\/[1-9]\d?|once\/[^/]+)\/([1-9]\d{0,5})$/;
 /** Slots that an ensemble may begin with, which are taken in any order. */
 const firstSlots = 7;
+
+/** A database's record gets one such entry at most. */
+const changeOver = `once/${changeOverTask}`;
 
 export interface NextKeys {
   /** The keys that a failover, change of voters, turn or pause adds (eight at most), and each series' next epoch. */
@@ -31,7 +35,7 @@ const seriesOf = (kinds: readonly string[]) => {
     kinds.filter((kind) => kind.startsWith('slots/')),
     (kind) => kind.slice(0, kind.lastIndexOf('/')),
   );
-  const near = kinds.filter((kind) => kind.startsWith('once/'));
+  const near = kinds.filter((kind) => kind.startsWith('once/') && kind !== changeOver);
   const far: string[] = [];
   for (const [service, taken] of slots) {
     const last = Math.max(...taken.map((kind) => Number(kind.slice(service.length + 1))));
@@ -67,6 +71,7 @@ export const nextKeys = (known: ReadonlyMap<string, unknown>): NextKeys | undefi
     possible: [
       ...[...counted, ...near].flatMap((kind) => lacking(kind, 1, top(kind))),
       ...far.map(next),
+      ...(top('writer') > 0 ? lacking(changeOver, 1, 1) : []),
       ...lacking('opened', top('writer') - recentEpochs, top('writer') - 1),
       // Most epochs never get one. The walk through the record finds those of older epochs.
       ...lacking('returned', Math.max(2, top('writer') - 1), top('writer')),

@@ -5,7 +5,7 @@
 import { decodeRecord } from '../../cluster/record/entries.ts';
 import { isFields, parseJson } from '../../lib/json.ts';
 import { rewindIn } from '../../model/rewind.ts';
-import { type RoleRecord, roleKeys } from '../../model/roles.ts';
+import { changeOverTask, type RoleRecord, roleKeys } from '../../model/roles.ts';
 import type { StoreEntry } from './port.ts';
 
 /** What is removed from a sealed record. The policy of `agent iam-policy --compact` allows no other kind. */
@@ -65,10 +65,12 @@ const whyUnsealable = (keys: readonly string[], record: RoleRecord): string | un
 };
 
 export const contentsOf = (entries: readonly StoreEntry[]): Contents => {
-  const others = entries.filter((entry) => !isSeal(entry));
+  const isSealed = entries.some(isSeal);
+  // The entry of a change-over stays, and is in nobody's way.
+  const changeOver = roleKeys.once({ service: changeOverTask, epoch: 1 });
+  const others = entries.filter((entry) => !isSeal(entry) && entry.key !== changeOver);
   const keys = others.map(({ key }) => key);
   const record = decodeRecord(others);
-  const isSealed = others.length < entries.length;
   const [foreign] = record.foreign;
   if (foreign !== undefined)
     return { record, isSealed, unsealable: `this release cannot read ${foreign}`, spare: [], afterSeal: [] };

@@ -1,7 +1,6 @@
 /** The option `tuning`: server settings that suit the machine (docs/tuning.md). Pure. */
 import * as z from 'zod';
-import { docPage, reloadAgent } from '../../model/remedies.ts';
-import type { CheckVerdict } from './check-verdict.ts';
+import { docPage } from '../../model/remedies.ts';
 
 export const tuningOption = z
   .boolean()
@@ -15,12 +14,3 @@ export const nominal = (bytes: number): number => 2 ** Math.round(Math.log2(byte
 
 export const between = (least: number, most: number, value: number): number =>
   Math.min(Math.max(Math.floor(value), least), most);
-
-/** For a cluster that lacks these settings, and whose configuration makes no choice. */
-export const untunedWarning = (because: string): Pick<CheckVerdict, 'warning'> => ({
-  warning: {
-    kind: 'limits',
-    because,
-    remedy: `set tuning: true on every host, then: ${reloadAgent} (${docPage('tuning')})`,
-  },
-});

@@ -10,7 +10,6 @@ import { timed } from '../common/check-verdict.ts';
 import { delayOf } from '../common/replication/delay.ts';
 import { activationIn } from '../common/replication/notes.ts';
 import { recordedRole } from '../common/replication/recorded-role.ts';
-import { untunedWarning } from '../common/tuning.ts';
 import { memberSql } from './accounts/client.ts';
 import { fullVerdict } from './admin-port/verdicts.ts';
 import { checkBackups } from './backup/check.ts';
@@ -85,13 +84,6 @@ const selfOf = (base: BaseFacts, marker: DatadirState['marker'] | undefined) => 
     : undefined;
 };
 
-const tuningWarning = ({ options }: Input, { datadir }: Observed) => {
-  const marker = lastKnown(datadir)?.value.marker;
-  return options.tuning === undefined && marker?.kind === 'ok' && marker.value.decided && !marker.value.tuned
-    ? untunedWarning('parallel apply, the redo log and connections are not sized for this machine')
-    : {};
-};
-
 export const check = (
   input: Input,
   base: BaseFacts,
@@ -133,12 +125,12 @@ export const check = (
       lagVerdict(timely, role, input.service),
       gapVerdict(timely, role, primaryExecuted, dialect),
       errantVerdict(server, role, primaryExecuted, { errant }, isOpen),
-      readOnlyVerdict(server, role, bypassRules(input, base, observed)),
+      readOnlyVerdict(server, role, bypassRules(input, observed)),
       durabilityVerdict(input, base, observed, role),
       ...sourceVerdicts(input.options, observed),
-      { ...settingsVerdict(server), ...tuningWarning(input, observed) },
+      settingsVerdict(server),
       ...tlsVerdicts(tlsStateOf(input, base, observed), base.at.wall),
-      ...contentVerdicts(base, observed, role),
+      ...contentVerdicts(observed, role),
       diskVerdict(observed.datadir, input.options.datadir, hold && describeHold(hold, base.at.wall)),
       ...(await checkBackups(input.options, ports.files, base.at, lastKnown(base.roles)?.value)),
     ];

@@ -31,6 +31,7 @@ import { leftCopyStages } from './backup/desired/left-copy.ts';
 import { logExpiryStages } from './backup/desired/log-expiry.ts';
 import { rewindStages } from './backup/desired/rewind.ts';
 import { backupOf, cloneOf } from './backup/options.ts';
+import { publishChangeOver } from './change-over.ts';
 import { check, isOpen, serving } from './checks.ts';
 import { withComparison } from './comparison/index.ts';
 import { contentStages } from './contents/desired/stages.ts';
@@ -68,13 +69,13 @@ import { drill } from './replication/drill.ts';
 import { gtidsOf, reportOf } from './replication/durability.ts';
 import { publishElection } from './replication/election.ts';
 import { findErrant } from './replication/errant.ts';
+import { isByAgents, isLeftToAgents } from './replication/failover-option.ts';
 import { flowControl } from './replication/flow-control.ts';
 import { guarded } from './replication/guarded.ts';
 import { publishPassive } from './replication/passive.ts';
 import { misreadAdvice } from './settings/misread.ts';
 import { sourceStages } from './source/desired.ts';
 import { dialectOf } from './source/dialect.ts';
-import { isByAgents } from './source/options.ts';
 import { publishSource } from './source/verdict.ts';
 import { sqlAccess } from './sql-access.ts';
 import { sqlClient } from './sql-client.ts';
@@ -186,7 +187,7 @@ const serverProfile: Profile<MysqlOptions, Observed> = {
       ...serverInSyncStages(input, facts, observed),
       ...errantStages(input, facts, observed),
       ...rollbackStages(input, facts, observed),
-      ...(isByAgents(input.options) ? coordinatorStages(input, facts) : []),
+      ...(isByAgents(input, lastKnown(facts.roles)?.value) ? coordinatorStages(input, facts) : []),
       ...unblockStages(input, observed),
       ...takeoverStages(input, observed),
       ...holdStages(input, facts, observed),
@@ -207,6 +208,7 @@ const serverProfile: Profile<MysqlOptions, Observed> = {
     ...publishLogins(input, observed, facts),
     ...publishTls(input, facts, observed),
     ...publishElection(input, facts, observed),
+    ...publishChangeOver(input, facts, observed),
     ...serverReport.write({ noStore: hasOrchestrator(input.config) ? noStoreOf(facts) : undefined }),
     ...serverReport.write(publishPassive(input, facts, lastKnown(observed.server)?.value)),
     ...publishEquipment(input.service, facts, observed.equipment, lastKnown(observed.server)?.value),
@@ -256,8 +258,10 @@ const serverProfile: Profile<MysqlOptions, Observed> = {
     donorCommand: ({ options }, _facts, observed) => donorCommand(options, observed),
     backup: ({ options }) => backupOf(options),
     clone: ({ options }) => cloneOf(options),
-    recovers: ({ options }, { roles, at }) =>
-      isByAgents(options) ? known(clusterPause(roles, at) === undefined, at) : undefined,
+    recovers: (input, { roles, at }) =>
+      isLeftToAgents(input) || isByAgents(input, undefined)
+        ? known(clusterPause(roles, at) === undefined, at)
+        : undefined,
   },
 };
 

@@ -5,7 +5,6 @@ import { managedByAgent } from '../../config/profiles.ts';
 import type { ProfileInput } from '../../engine/profile/profile.ts';
 import { parseSize } from '../../lib/quantity.ts';
 import type { AgentConfig } from '../../model/config.ts';
-import type { Elects } from '../../model/election.ts';
 import { docPage } from '../../model/remedies.ts';
 import { cloneDescription } from '../common/clone-option.ts';
 import { exporterOption } from '../common/exporter/option.ts';
@@ -28,7 +27,7 @@ import { declaredOptions } from './declared/options.ts';
 import { misreadProblem } from './settings/misread.ts';
 import { reservedBecause, variableName } from './settings/reserved.ts';
 import { sizeProblem } from './settings/sizes.ts';
-import { isByAgents, sourceProblems, sourceSchema } from './source/options.ts';
+import { sourceProblems, sourceSchema } from './source/options.ts';
 import { tlsProblems } from './tls/mode.ts';
 
 const count = (least: number, most: number, preset: number) => z.int().min(least).max(most).default(preset);
@@ -81,9 +80,9 @@ export const optionsSchema = z.strictObject({
     ),
   failover: z
     .enum(['orchestrator', 'orchestrator-only', 'agents'])
-    .default('orchestrator')
+    .optional()
     .describe(
-      `who replaces a lost primary: the service orchestrator if there is one, together with the agents; that service alone; or the agents, without it (${docPage('mysql/failover')})`,
+      `who replaces a lost primary: the service orchestrator together with the agents, that service alone, or the agents; absent: orchestrator if there is that service, else agents (${docPage('mysql/failover')})`,
     ),
   failover_first: z
     .enum(['agents', 'orchestrator'])
@@ -209,16 +208,6 @@ const durabilityProblems = ({ durability, fencing }: MysqlOptions): readonly str
 
 export const hasOrchestrator = ({ services }: AgentConfig): boolean =>
   Object.values(services).some(({ profile }) => profile === 'orchestrator');
-
-/**
- * When the agents elect a primary; undefined if never. With fast fencing, Orchestrator promotes successors that an election
- * would not know of.
- */
-export const electsOf = ({ options, config }: ProfileInput<MysqlOptions>): Elects | undefined => {
-  if (isByAgents(options)) return 'first';
-  const isBacked = options.failover === 'orchestrator' && options.fencing === 'strict';
-  return isBacked && hasOrchestrator(config) ? 'backstop' : undefined;
-};
 
 const failoverProblems = ({ options, config }: ProfileInput<MysqlOptions>): readonly string[] => {
   if (options.failover !== 'agents') return [];

@@ -7,6 +7,7 @@
  */
 
 import { quorumOf } from '../../cluster/members/digest.ts';
+import { isOutdatedAgent } from '../../cluster/record/change-over.ts';
 import { joinersOf } from '../../cluster/voters/change-view.ts';
 import { whyLastChoice } from '../../failover/premises/report.ts';
 import { serverIn, serviceOf } from '../../failover/role/server-report.ts';
@@ -102,6 +103,8 @@ const unfitness = (input: CandidatesInput, host: string): Unfit | undefined => {
     return { because: `${member?.id ?? host} is not a voter`, afterMs: 0 };
   if (peer?.status?.paused === true)
     return { because: `the agent of ${peer.instance} is paused`, afterMs: 0 };
+  if (isOutdatedAgent(lastKnown(facts.roles)?.value, peer?.status))
+    return { because: `the agent of ${peer?.instance} has to be upgraded`, afterMs: 0 };
   if (hasObserved(peer?.status) || !reachesMajority(input)) return undefined;
   const says = peer?.status === undefined ? 'answers' : 'reports on its server';
   return { because: `no agent of ${peer?.instance ?? host} ${says}`, afterMs: unreachableMs };

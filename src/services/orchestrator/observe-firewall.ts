@@ -1,10 +1,8 @@
 /** Reads whether raft's port is to be guarded, whether it can be, and whether it is. */
 import type { BaseFacts, ProfileInput, ServicePorts } from '../../engine/profile/profile.ts';
-import { isSecureByDefault } from '../../failover/lossless/origin.ts';
 import type { CallContext } from '../../model/call.ts';
 import { lastKnown } from '../../model/reading.ts';
 import { within } from '../common/observe.ts';
-import { tlsModeIn } from '../mysql/tls/mode.ts';
 import { serverOptionsOf } from './observe-tls.ts';
 import type { OrchestratorOptions } from './options.ts';
 import { firewallPaths, paths } from './paths.ts';
@@ -16,15 +14,8 @@ export type Firewall =
 
 type Input = ProfileInput<OrchestratorOptions>;
 
-/** Undefined while that depends on a record that was never read. */
-const isWanted = ({ options, config }: Input, base: BaseFacts): boolean | undefined => {
-  if (config.cluster.expected === 1) return false;
-  const servers = serverOptionsOf(config);
-  if (options.raft_firewall !== undefined || servers === undefined) return options.raft_firewall === true;
-  const record = lastKnown(base.roles)?.value;
-  const mode = tlsModeIn(servers, base);
-  return record && mode && (mode !== 'off' || isSecureByDefault(record, true));
-};
+const isWanted = ({ options, config }: Input): boolean =>
+  config.cluster.expected !== 1 && (options.raft_firewall ?? serverOptionsOf(config) !== undefined);
 
 /** Undefined on a host that has no rules, and is not to get any. */
 export const observeFirewall = async (
@@ -34,7 +25,7 @@ export const observeFirewall = async (
   ctx: CallContext,
 ): Promise<Firewall | undefined> => {
   const isThere = await files.exists(firewallPaths.rules);
-  if (!(isWanted(input, base) ?? isThere)) return isThere ? { kind: 'unwanted' } : undefined;
+  if (!isWanted(input)) return isThere ? { kind: 'unwanted' } : undefined;
   if (!(await files.exists(firewallPaths.nft))) return { kind: 'no-nft' };
   if (!isThere && (await files.inspect(paths.state)).owner !== paths.user) return { kind: 'no-user' };
   const host = lastKnown(base.identity)?.value.address;

@@ -1,25 +1,19 @@
 /** Whether a PostgreSQL server offers TLS, and its files and settings for that. Pure. */
 
-import { hasDefault } from '../../model/generations.ts';
 import type { Text } from '../../model/secret.ts';
 import type { FileWant, Want } from '../../model/want.ts';
 import { ownerOf } from '../common/places.ts';
 import { type TlsMode, tlsSettingsOf } from '../common/tls-option.ts';
 import { refuse, waitFor } from '../common/wants.ts';
 import { memberPlacesOf } from './cluster/places.ts';
-import type { DataMarker, TlsSeen } from './observed.ts';
+import type { TlsSeen } from './observed.ts';
 import type { PostgresqlOptions } from './options.ts';
 import { type Input, manualTls, tlsSettings } from './options.ts';
 import { pinnedAuthority, placesOf } from './places.ts';
 import { type Lines, line } from './settings.ts';
 
-/** Members must agree, whatever data each begins with. */
 export const memberTlsMode = (options: PostgresqlOptions): TlsMode =>
   tlsSettingsOf(options.tls).mode ?? (manualTls(options).length === 0 ? 'on' : 'off');
-
-export const tlsModeOf = ({ options }: Input, marker: DataMarker): TlsMode =>
-  tlsSettingsOf(options.tls).mode ??
-  (hasDefault('tls', marker.defaults) && manualTls(options).length === 0 ? 'on' : 'off');
 
 /** For clients on this host. The operator's certificate need not name 127.0.0.1. */
 export const sslModeOf = ({ options }: Input): string =>

@@ -7,7 +7,7 @@ import type { CallContext } from '../../model/call.ts';
 import { lastKnown, unknown } from '../../model/reading.ts';
 import { attempt, listIf, missingOf, unitOf, within } from '../common/observe.ts';
 import { unitPlaces } from '../common/places.ts';
-import { memberTlsMode, sslModeOf, tlsModeOf } from './desired-tls.ts';
+import { memberTlsMode, sslModeOf } from './desired-tls.ts';
 import { fileNames } from './edits.ts';
 import { missingPreloads } from './libraries.ts';
 import { type Login, usableLogin } from './login.ts';
@@ -166,11 +166,7 @@ const verifiedLogin = async (
 };
 
 const tlsOf = async (input: Input, { marker }: Disk, base: BaseFacts, files: Files) =>
-  (
-    input.options.replication
-      ? memberTlsMode(input.options) !== 'off'
-      : marker.kind === 'ok' && tlsModeOf(input, marker.value) !== 'off'
-  )
+  (input.options.replication || marker.kind === 'ok') && memberTlsMode(input.options) !== 'off'
     ? (await import('./observe-tls.ts')).observeTls(input, base, files)
     : undefined;
 

@@ -102,7 +102,7 @@ export interface Observed {
   readonly cluster?: MemberSeen;
 }
 
-/** The generation of this host's data; undefined without data. Copies and backups keep it. */
+/** The number of this host's data, which `formed.ts` decodes; undefined without data. Copies and backups keep it. */
 export const defaultsOf = ({ disk }: Observed): number | undefined => {
   const marker = lastKnown(disk)?.value.marker;
   return marker?.kind === 'ok' ? (marker.value.defaults ?? 0) : undefined;

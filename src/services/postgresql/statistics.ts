@@ -1,5 +1,5 @@
 /** The settings of the option `statistics`, which preload pg_stat_statements. Pure. */
-import { hasDefault } from '../../model/generations.ts';
+import { databaseFactsOf } from '../../model/formed.ts';
 import { librariesIn } from './library-names.ts';
 import type { Input, PostgresqlOptions } from './options.ts';
 import type { Creation } from './tuning.ts';
@@ -10,7 +10,7 @@ export const statisticsLibrary = 'pg_stat_statements';
 
 /** The default is for data that a member has created, so that a single server needs no restart when it begins a cluster. */
 export const wantsStatistics = ({ options }: Input, { connections, defaults }: Creation): boolean =>
-  options.statistics ?? (connections !== undefined && hasDefault('statistics', defaults));
+  options.statistics ?? (connections !== undefined && databaseFactsOf(defaults).countsStatements);
 
 /** It goes behind the operator's own libraries, because some of those have to be loaded first. */
 export const statisticsSettings = (input: Input, creation: Creation, others: Values): Values => {

@@ -1,5 +1,5 @@
 /** The settings of the option `tuning`. docs/internals/tuning.md has the reason for each. Pure. */
-import { currentGeneration, hasDefault } from '../../model/generations.ts';
+import { databaseFactsOf, formedNow } from '../../model/formed.ts';
 import type { HostFacts } from '../../model/host.ts';
 import { mib } from '../common/options.ts';
 import { between, nominal } from '../common/tuning.ts';
@@ -9,9 +9,9 @@ type Values = PostgresqlOptions['settings'];
 
 /** What is decided when the data is created. Copies and backups keep it. */
 export interface Creation {
-  /** The generation of defaults at the initdb. Absent before 3, which brought TLS. */
+  /** `formed.ts` decodes it. */
   readonly defaults?: number;
-  /** `max_connections` with the option `tuning`. Only a member's, from generation 6 on. */
+  /** `max_connections` with the option `tuning`. Only a member's. */
   readonly connections?: number;
 }
 
@@ -20,7 +20,7 @@ export interface Creation {
  * single server's data has none, which spares it a restart when it begins a cluster.
  */
 export const creationOn = ({ options }: Input, host: HostFacts): Creation => ({
-  defaults: currentGeneration.database,
+  defaults: formedNow.database,
   ...(options.replication && {
     connections: between(100, 500, (25 * nominal(options.memory ?? host.memoryBytes)) / (1_024 * mib)),
   }),
@@ -36,16 +36,17 @@ export const reservedSettings = (
   major: number,
   others: Values,
 ): Values => {
-  const isNew = creation.connections !== undefined && hasDefault('reservedConnections', creation.defaults);
+  const reserves =
+    creation.connections !== undefined && databaseFactsOf(creation.defaults).reservesConnections;
   const free =
     Number(others['max_connections'] ?? 100) - Number(others['superuser_reserved_connections'] ?? 3);
-  return options.replication && isNew && major >= 16 && free > 0
+  return options.replication && reserves && major >= 16 && free > 0
     ? { reserved_connections: Math.min(reservedConnections, Math.floor(free / 10)) }
     : {};
 };
 
 export const isTuned = ({ options }: Input, defaults = 0): boolean =>
-  options.replication === true && (options.tuning ?? hasDefault('tuning', defaults));
+  options.replication === true && (options.tuning ?? databaseFactsOf(defaults).isTuned);
 
 export const tunedSettings = (input: Input, creation: Creation): Values =>
   isTuned(input, creation.defaults)

@@ -1,12 +1,10 @@
 /** What the overview says of comparisons: members that differ, those that await one, and when they were last equal. Pure. */
-import { clusterHasDefault } from '../../failover/lossless/origin.ts';
 import { type ComparisonReport, comparisonReport } from '../../failover/role/comparison-report.ts';
 import { serverReport } from '../../failover/role/server-report.ts';
 import { showDuration } from '../../lib/quantity.ts';
 import { someNames } from '../../lib/some-names.ts';
 import { agreedOn } from '../../model/comparison.ts';
 import type { Warning } from '../../model/overview.ts';
-import { lastKnown } from '../../model/reading.ts';
 import { noAction } from '../../model/remedies.ts';
 import type { Finding } from './causes.ts';
 import { type Host, type OverviewInput, onHost, problemOf } from './input.ts';
@@ -117,15 +115,9 @@ export const evaluateComparisons = (
     ...members.flatMap((member) => differing(member, member.host === primary)),
     ...awaited,
   ];
-  const isStrict = clusterHasDefault(lastKnown(facts.roles)?.value, 'strictPremises');
   return {
-    problems: isStrict ? findings : [],
-    warnings: [
-      ...(isStrict
-        ? []
-        : findings.map(({ because, remedy }): Warning => ({ kind: 'limits', because, remedy }))),
-      ...replicas.flatMap(incomplete),
-    ],
+    problems: findings,
+    warnings: replicas.flatMap(incomplete),
     differing: members
       .filter(({ report }) => report.differingTables.length > 0)
       .map(({ host }) => host.member.id),

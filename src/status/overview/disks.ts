@@ -3,7 +3,6 @@ import { diskReport } from '../../failover/disk/report.ts';
 import { serverReport } from '../../failover/role/server-report.ts';
 import { shellWord } from '../../lib/shell.ts';
 import type { OverviewMember } from '../../model/overview.ts';
-import { docPage, reloadAgent } from '../../model/remedies.ts';
 import { type Finding, on } from './causes.ts';
 import { type ClusterEvaluation, type Host, onHost, problemOf } from './input.ts';
 
@@ -76,10 +75,3 @@ export const withHangingCommits = (summary: Summary, primary: Host | undefined, 
     problems: [problem, ...summary.problems],
   };
 };
-
-export const diskRemarks = (hosts: readonly Host[], service: string): readonly string[] =>
-  hosts.length > 1 && hosts.some((host) => host.self && reportOf(host, service).diskFailoverUnset)
-    ? [
-        `a primary with a stalled or full disk is not replaced: set disk_failover: true on every host, then: ${reloadAgent} (${docPage('failover')})`,
-      ]
-    : [];

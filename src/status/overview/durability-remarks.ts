@@ -1,14 +1,13 @@
-/** Remarks on a durability that is not the one in force: what the change waits for, and what a cluster could have. Pure. */
+/** Remarks on a durability that is not the one in force, and what the change waits for. Pure. */
 
+import { changeOverReport } from '../../failover/change-over/report.ts';
 import { acknowledgersOf, type Reports } from '../../failover/drill/acknowledgers.ts';
 import { reasonsOf } from '../../failover/drill/lossless.ts';
-import { clusterHasDefault, type Durability, leastVoters } from '../../failover/lossless/origin.ts';
+import type { Durability } from '../../failover/lossless/origin.ts';
 import type { DurabilityReport } from '../../failover/lossless/report.ts';
 import { serverReport } from '../../failover/role/server-report.ts';
 import type { DrillSettings } from '../../model/drill.ts';
-import { docPage } from '../../model/remedies.ts';
 import type { Host } from './input.ts';
-import { publishedByHost } from './server-problems.ts';
 import type { Server } from './servers.ts';
 
 export interface DurabilityInput {
@@ -36,17 +35,12 @@ const those = (
 const awaited = (input: DurabilityInput, wanted: Durability): string => {
   const { primary, reports } = input;
   const { service } = reports;
-  const older = those(
-    input,
-    (report, host) => !report && publishedByHost(host, service).readOnly !== undefined,
-  );
-  if (older !== '') return `upgrade the agent on ${older}, which is of an older release`;
   const unwilling = those(input, (report) => report !== undefined && report.wanted !== wanted);
   if (unwilling !== '') return `set it on ${unwilling} too, then: systemctl reload --no-block hostkeel`;
   const unable = those(input, (report, host) => report?.capable === false && host !== primary.host);
   if (unable !== '') return `${unable} will restart with the semi-sync plugins, one at a time`;
   if (reportOf(primary.host, service)?.capable === false)
-    return `${primary.host.name} has to restart with the semi-sync plugins, which takes one switchover: agent switchover --yes`;
+    return `${primary.host.name} has to restart with the semi-sync plugins, which takes one switchover${changeOverReport.anyAge(primary.host, service).restartsToChange ? '' : ': agent switchover --yes'}`;
   const idle = acknowledgersOf(reports).replicas.filter(({ acknowledges }) => acknowledges !== true);
   return idle.length > 0
     ? `it waits for replicas that acknowledge (${reasonsOf(idle)})`
@@ -79,7 +73,7 @@ const ofLossless = (input: DurabilityInput): readonly string[] => {
 };
 
 export const remarksOf = (input: DurabilityInput): readonly string[] => {
-  const { replicas, reports, settings } = input;
+  const { replicas, reports } = input;
   if (reports.top.lossless !== undefined) return ofLossless(input);
   // A single server has no replica to wait for.
   if (replicas.length === 0) return [];
@@ -87,12 +81,5 @@ export const remarksOf = (input: DurabilityInput): readonly string[] => {
     `durability: ${wanted} is not in force yet: ${awaited(input, wanted)}`,
   ];
   if (those(input, (report) => report?.wanted === 'lossless') !== '') return notYet('lossless');
-  if (awaitsSemiSync(input)) return notYet('semi-sync');
-  // No earlier release accepted `async`, so the operator chose it deliberately.
-  const isChosen = clusterHasDefault(reports.record, 'losslessCommits') || settings.durability === 'async';
-  if (isChosen || replicas.length + 1 < leastVoters) return [];
-  const options = `${settings.fencing === 'fast' ? 'fencing: strict and ' : ''}durability: lossless`;
-  return [
-    `an earlier release formed this cluster, and it can lose commits: set ${options} on every host, then: systemctl reload --no-block hostkeel (${docPage('mysql/failover')})`,
-  ];
+  return awaitsSemiSync(input) ? notYet('semi-sync') : [];
 };

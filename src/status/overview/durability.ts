@@ -1,7 +1,6 @@
 /** What a cluster does to keep its commits: what is in force, what that gives up, and whether commits wait. Pure. */
 
 import { type Acknowledgers, acknowledgersOf, countWitnesses } from '../../failover/drill/acknowledgers.ts';
-import { clusterHasDefault } from '../../failover/lossless/origin.ts';
 import type { DurabilityReport } from '../../failover/lossless/report.ts';
 import type { DrillSettings } from '../../model/drill.ts';
 import type { OverviewDurability } from '../../model/overview.ts';
@@ -167,9 +166,7 @@ const evaluateLossy = (input: DurabilityInput): DurabilityEvaluation => {
   return {
     summary,
     losses: [loss, ...overlap(input.settings)],
-    // A cluster of an earlier release keeps its health.
-    problems:
-      hasFallen && primary.serves && clusterHasDefault(reports.record, 'losslessCommits') ? [problem] : [],
+    problems: hasFallen && primary.serves ? [problem] : [],
   };
 };
 

@@ -1,9 +1,8 @@
 /** What the overview says while a premise of lossless failover is broken (docs/premises.md). Pure. */
-import { clusterHasDefault } from '../../failover/lossless/origin.ts';
 import { premisesReport, whyDiffers } from '../../failover/premises/report.ts';
 import type { OverviewPremise, Warning } from '../../model/overview.ts';
 import { type BrokenPremise, isAccepted } from '../../model/premise.ts';
-import type { ClaimEntry, RoleRecord } from '../../model/roles.ts';
+import type { ClaimEntry } from '../../model/roles.ts';
 import type { Finding } from './causes.ts';
 import { type Host, onHost } from './input.ts';
 import type { Server } from './servers.ts';
@@ -19,7 +18,6 @@ export interface PremisesEvaluation {
 }
 
 interface PremisesInput {
-  readonly record: RoleRecord;
   readonly top: ClaimEntry;
   readonly service: string;
   readonly primary: Server;
@@ -63,16 +61,16 @@ const problemOf = ({ host, because, remedy, where }: Found) => ({
 export const evaluatePremises = (input: PremisesInput): PremisesEvaluation => {
   const found = foundIn(input);
   const all = [...found, ...differingIn(input)];
-  const isStrict = clusterHasDefault(input.record, 'strictPremises');
-  const degrades = (one: Found): boolean => isStrict && !isAccepted(one);
   const first = all.find((one) => !isAccepted(one));
   return {
     broken: all.map((one) => ({ name: one.name, ...problemOf(one), accepted: isAccepted(one) })),
     withdrawn: first && textOf(first),
     losses: all.filter(isAccepted).slice(0, 1).map(textOf),
-    problems: found.filter(degrades).map((one) => ({ severity: 'degraded', ...problemOf(one) })),
+    problems: found
+      .filter((one) => !isAccepted(one))
+      .map((one) => ({ severity: 'degraded', ...problemOf(one) })),
     warnings: found
-      .filter((one) => !degrades(one) && !one.waived)
+      .filter((one) => isAccepted(one) && !one.waived)
       .map((one) => ({ kind: 'configuration', ...problemOf(one) })),
   };
 };

@@ -10,9 +10,10 @@ import { lastKnown } from '../../model/reading.ts';
 import { docPage, noAction } from '../../model/remedies.ts';
 import { catchingUpText, evaluateBacklog } from './backlog.ts';
 import { on } from './causes.ts';
+import { changeOverRemarks } from './change-over.ts';
 import { evaluateComparisons } from './comparison.ts';
 import { copyToolRemarks } from './copy-tool.ts';
-import { diskRemarks, stalledDisks, withDiskWork, withHangingCommits } from './disks.ts';
+import { stalledDisks, withDiskWork, withHangingCommits } from './disks.ts';
 import { type DurabilityEvaluation, evaluateClusterDurability } from './durability.ts';
 import { remarksOf } from './durability-remarks.ts';
 import { equipmentProblems, settingWarnings } from './equipment.ts';
@@ -25,7 +26,6 @@ import { recentLosses } from './recent-losses.ts';
 import { coveredChecks, primaryOf, replicaOf, type Server } from './servers.ts';
 import { followingText, sourceOf, sourceRemarks, standbyOf } from './source.ts';
 import { type Survival, survivalOf, survivalProblems, survivalText } from './survival.ts';
-import { tlsRemarks } from './tls-remarks.ts';
 import { upgradeRemarks } from './upgrade-remarks.ts';
 import { voterRisks } from './zones.ts';
 
@@ -300,8 +300,7 @@ export const evaluateReplicated = (
     remarks: [
       ...(seen ? remarksOf(seen) : []),
       ...upgradeRemarks(input, service),
-      ...tlsRemarks(hosts),
-      ...diskRemarks(hosts, service),
+      ...changeOverRemarks(input, hosts, service),
       ...sourceRemarks(holder, service),
       ...copyToolRemarks(hosts, input.details),
       ...compared.remarks,

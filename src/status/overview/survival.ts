@@ -3,6 +3,7 @@
 import { quorumOf } from '../../cluster/members/digest.ts';
 import { electedLate } from '../../failover/drill/backstop.ts';
 import { outlookOf } from '../../failover/drill/decide.ts';
+import { notLosslessYet } from '../../failover/election/outage.ts';
 import { adminPortReport } from '../../failover/role/admin-port-report.ts';
 import { serverReport, serviceOf } from '../../failover/role/server-report.ts';
 import type { Block } from '../../model/drill.ts';
@@ -134,7 +135,9 @@ const withoutAdminPort = (hosts: readonly Host[]): Survival | undefined => {
 export const survivalOf = (input: OverviewInput, replicas: readonly Server[], voters: number): Survival => {
   if (voters === 1 && replicas.length === 0) return { survives: false, intended: 'it is the only server' };
   if (!Object.values(input.profiles).includes('orchestrator') && input.failover.settings.byAgents !== true)
-    return { survives: false, intended: 'no Orchestrator is configured' };
+    return { survives: false, intended: 'it has no automatic failover' };
+  if (input.facts.election?.forbidden === notLosslessYet)
+    return { survives: false, intended: notLosslessYet };
   const primaries = hostsOf(input).filter(({ status }) => status?.serving?.primary === true);
   const needed = [...replicas.map(({ host }) => host), ...primaries];
   return withoutAdminPort(needed) ?? foreseen(input, replicas, voters);

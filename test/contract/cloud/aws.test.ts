@@ -318,6 +318,17 @@ describe('Cloud: aws-asg, the metadata service', () => {
     expect(calls.filter((c) => c.status === 401)).toEqual([]);
   });
 
+  it('leads to the image of a new host, and to the release in it', async () => {
+    const agent = world.h.agent();
+    const images = async () => agent.launchImages(await agent.identify(soon()), soon());
+    expect(await images()).toEqual([{}]);
+    for (const tags of [{}, { 'hostkeel:release': '0.7.0' }]) {
+      const id = await emulator().world.rootVolumes.registerImage({ tags });
+      await emulator().world.setLaunchImage(group, id);
+      expect(await images()).toEqual([{ id, release: tags['hostkeel:release'] }]);
+    }
+  });
+
   it('and AWS receives only calls that the table of actions declares', async () => {
     await emulator().world.showTags(world.h.ids()[0] ?? '', false);
     await emulator().calls.clear();

@@ -1,4 +1,5 @@
 /** Facts about a cluster of database servers, by hand: three members unless said otherwise, everything well. */
+
 import { digest } from '../../../src/cluster/members/digest.ts';
 import type { AgentConfig } from '../../../src/model/config.ts';
 import type { Facts } from '../../../src/model/facts.ts';
@@ -8,6 +9,7 @@ import type { MemberList } from '../../../src/model/membership.ts';
 import type { PeerAnswer, PeerStatus } from '../../../src/model/peer.ts';
 import { known, type Reading, unknown } from '../../../src/model/reading.ts';
 import type { ClaimEntry, RoleRecord, VotersEntry } from '../../../src/model/roles.ts';
+import { changeOverTask, type OnceEntry } from '../../../src/model/roles.ts';
 import { Secret, type SecretBundle } from '../../../src/model/secret.ts';
 import { emptyState } from '../../../src/model/state.ts';
 import type { UnitState } from '../../../src/model/units.ts';
@@ -130,6 +132,20 @@ export const peer = (id: string, more: Partial<PeerStatus> = {}, published: Json
   address: addressOf(id),
   status: peerStatus(id, more, published),
 });
+
+/** The same answer from an agent that has to be upgraded. */
+export const outdated = (answer: PeerAnswer): PeerAnswer => {
+  const { safeDefaults: _, ...status } = answer.status as PeerStatus;
+  return { ...answer, status };
+};
+
+export const changeOver: OnceEntry = {
+  v: 1,
+  service: changeOverTask,
+  epoch: 1,
+  instance: 'i-1',
+  at: '2026-01-01T00:09:50.000Z',
+};
 
 export const silent = (id: string): PeerAnswer => ({
   instance: id,

@@ -4,7 +4,7 @@ import type { CallContext } from '../../../src/model/call.ts';
 import { ProviderError } from '../../../src/model/errors.ts';
 import type { Identity, Member, MemberList } from '../../../src/model/membership.ts';
 import type { Notice } from '../../../src/model/notice.ts';
-import type { Cloud, Hook } from '../../../src/providers/cloud/port.ts';
+import type { Cloud, Hook, LaunchImage } from '../../../src/providers/cloud/port.ts';
 import { suffer, type Trouble } from './trouble.ts';
 
 export interface FakeCloudOptions {
@@ -43,6 +43,7 @@ export class FakeCloud implements Cloud {
   /** The next readings lack something: as with the real one, that is an error and never a list. */
   incomplete = false;
   announced: Notice | undefined;
+  images: readonly LaunchImage[] = [{}];
 
   constructor(options: FakeCloudOptions) {
     this.identity = options.identity;
@@ -71,6 +72,11 @@ export class FakeCloud implements Cloud {
     if (this.incomplete || this.list.members.length === 0)
       throw new ProviderError('invalid', `the group ${this.list.group} came incomplete`, 'nothing to do');
     return { ...this.list, members: [...this.list.members].sort((a, b) => (a.id < b.id ? -1 : 1)) };
+  }
+
+  async launchImages(_identity: Identity, ctx: CallContext): Promise<readonly LaunchImage[]> {
+    await suffer(this.trouble, 'autoscaling:DescribeAutoScalingGroups', ctx);
+    return this.images;
   }
 
   async tag(

@@ -33,7 +33,7 @@ export interface State {
   readonly hosts?: { readonly [instance: string]: Forced | 'silent' };
   /** What is in force; default: lossless. */
   readonly durability?: Durability;
-  /** An earlier release formed the cluster. */
+  /** The cluster has no origin. */
   readonly earlier?: true;
   readonly settings?: DrillSettings;
   readonly facts?: Partial<Facts>;
@@ -361,7 +361,16 @@ export const states = {
     durability: 'semi-sync',
     hosts: { 'i-1': { durability: { commits: 'async' } } },
   },
-  earlier: { durability: 'async', earlier: true },
+  'change-over': {
+    durability: 'async',
+    earlier: true,
+    hosts: {
+      'i-1': {
+        server: { coming: ['lossless', 'tls'] },
+        about: { oldImage: "the launch template's image ami-0f3c9a1e has release 0.6.0" },
+      },
+    },
+  },
   'earlier-needs-switchover': {
     durability: 'async',
     earlier: true,

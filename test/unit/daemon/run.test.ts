@@ -84,6 +84,7 @@ const setUp = (over: Partial<DaemonDeps> = {}) => {
     roles: () => undefined,
     departs: async () => false,
     notice: async () => undefined,
+    launchImages: async () => [],
     keyOf: peerKeyOf,
     missingCloser: async () => undefined,
     peers: () => ({ ask: async () => [] }),

@@ -6,6 +6,7 @@ export {
   DescribeLifecycleHooksCommand,
 } from '@aws-sdk/client-auto-scaling';
 export {
+  DescribeImagesCommand,
   DescribeInstancesCommand,
   DescribeLaunchTemplateVersionsCommand,
   EC2Client,

@@ -13,6 +13,7 @@ import type { Cloud } from '../port.ts';
 import { nameOfSelection, readGroup, readGroupNames, type Selection } from './group.ts';
 import { completeHook, prolongHook } from './hooks.ts';
 import { groupTag, readIdentity } from './identity.ts';
+import { readLaunchImages } from './launch-images.ts';
 import { readMembers } from './members.ts';
 import { createMetadata, type Metadata } from './metadata.ts';
 import { readNotice } from './notices.ts';
@@ -150,6 +151,11 @@ export const createAwsAsg = (options: AwsAsgOptions): Cloud => {
       const incarnation = cluster.incarnation ?? reading.unique;
       const balanced = reading.balanced && options.routed !== true;
       return { group, incarnation, desired: reading.desired, ...read, ...(balanced ? { balanced } : {}) };
+    },
+
+    async launchImages({ instance, region, group = cluster.group }, ctx) {
+      if (group === undefined) throw noGroup(instance);
+      return readLaunchImages(aws.source(region, budget(ctx, mono)), group);
     },
 
     async tag({ instance, region }, tag, ctx) {

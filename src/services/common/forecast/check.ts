@@ -1,21 +1,15 @@
 /** Runs a database's forecasting checks beside its other ones. No role rests on them, so they cause no failover. */
-import type { BaseFacts, Profile, ProfileInput, ServicePorts } from '../../../engine/profile/profile.ts';
+import type { Profile, ProfileInput, ServicePorts } from '../../../engine/profile/profile.ts';
 import { messageOf } from '../../../lib/message.ts';
 import type { CallContext } from '../../../model/call.ts';
 import { type CheckVerdict, timed } from '../check-verdict.ts';
-import { degrades, type ForecastsOption } from './option.ts';
+import type { ForecastsOption } from './option.ts';
 import { onlyWarning, writeSettingsCheck } from './verdicts.ts';
 
 /** For the queries that each cycle makes, ms. */
 export const forecastMs = 1_500;
 
 export interface Forecaster<Options> {
-  /** The generation of defaults with which the cluster, or a single server's data, was created. */
-  readonly defaults: (
-    input: ProfileInput<Options>,
-    base: BaseFacts,
-    ports: ServicePorts,
-  ) => Promise<number | undefined>;
   /** Rejects if the server does not answer. */
   readonly verdicts: (
     input: ProfileInput<Options>,
@@ -30,12 +24,11 @@ export const checkWithForecasts =
     forecaster: Forecaster<Options>,
   ): Profile<Options, Observed>['check'] =>
   async (input, base, ports, ctx, seen) => {
-    const option = input.options.forecasts;
+    const isDegrading = input.options.forecasts !== 'warn';
     const forecast = async (): Promise<readonly CheckVerdict[]> => {
-      const isDegrading = degrades(option, await forecaster.defaults(input, base, ports));
       try {
         const verdicts = await forecaster.verdicts(input, ports, ctx);
-        return isDegrading ? verdicts : verdicts.map((verdict) => onlyWarning(verdict, option));
+        return isDegrading ? verdicts : verdicts.map(onlyWarning);
       } catch (error) {
         // An unknown result would change the exit code too.
         return isDegrading ? [writeSettingsCheck('unknown', 'not seen', messageOf(error))] : [];

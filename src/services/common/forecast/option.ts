@@ -1,7 +1,6 @@
 /** The option `forecasts`: whether a stop that is near degrades the cluster. Pure. */
 
 import * as z from 'zod';
-import { hasDefault } from '../../../model/generations.ts';
 import { docPage } from '../../../model/remedies.ts';
 
 export const forecastsOption = z
@@ -12,6 +11,3 @@ export const forecastsOption = z
   );
 
 export type ForecastsOption = z.output<typeof forecastsOption>;
-
-export const degrades = (option: ForecastsOption, defaults = 0): boolean =>
-  option === undefined ? hasDefault('degradingForecasts', defaults) : option === 'degrade';

@@ -3,7 +3,6 @@ import { type Forecast, urgencyCodes } from '../../../model/forecast.ts';
 import type { Measure } from '../../../model/verdict.ts';
 import { type CheckVerdict, defineCheck } from '../check-verdict.ts';
 import { type Limits, mostNamed, urgencyAt } from './limits.ts';
-import type { ForecastsOption } from './option.ts';
 import { type Culprit, type Cure, duration, figure, oneLine, percent, remedyOf } from './text.ts';
 
 const outcomes = { ahead: 'pass', near: 'degraded', stopped: 'fail' } as const;
@@ -25,15 +24,8 @@ export const forecastVerdict = (
 };
 
 /** For a cluster whose exit codes must not change while it commits. */
-export const onlyWarning = (verdict: CheckVerdict, option: ForecastsOption): CheckVerdict => {
-  if (verdict.outcome !== 'degraded') return verdict;
-  const offer =
-    option === undefined ? '; with the option forecasts: degrade, this would degrade the health' : '';
-  const forecasts = (verdict.forecasts ?? []).map((forecast, i) =>
-    i === 0 ? { ...forecast, because: forecast.because + offer } : forecast,
-  );
-  return { ...verdict, outcome: 'pass', forecasts };
-};
+export const onlyWarning = (verdict: CheckVerdict): CheckVerdict =>
+  verdict.outcome === 'degraded' ? { ...verdict, outcome: 'pass' } : verdict;
 
 export const writeSettingsCheck = defineCheck(
   'write-settings',

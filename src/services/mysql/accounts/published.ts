@@ -1,7 +1,9 @@
 /** What a member tells the others about its logins. The primary changes the accounts by it. Pure. */
+
 import * as z from 'zod';
 import { serviceReport } from '../../../cluster/reports/service.ts';
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
+import { factsOf } from '../../../failover/lossless/origin.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { field } from '../../../model/fields.ts';
 import { lastKnown } from '../../../model/reading.ts';
@@ -41,11 +43,16 @@ export const publishLogins = (
   observed: Observed,
   facts: Facts,
 ): Published => {
-  const isOff = tlsModeOf(options, lastKnown(facts.roles)?.value) === 'off';
+  const record = lastKnown(facts.roles)?.value;
+  const isOff = tlsModeOf(options, record) === 'off';
+  // An outsider may use the accounts of a cluster that began without TLS, and nobody has asked to lock it out.
+  const isOpen = options.tls === undefined && (record?.writers.length ?? 0) > 0 && !factsOf(record).hadTls;
   // A new host begins to verify when it hears from the others. Until then it must not lower the requirement.
   const isStarting = observed.clientMeets === 'none' && lastKnown(observed.server)?.value.networking !== true;
   const meets = isStarting ? undefined : observed.clientMeets;
-  const allows = isOff ? 'none' : weakest([options.accounts_require ?? 'x509', meets ?? 'x509']);
+  const allows = isOff
+    ? 'none'
+    : weakest([options.accounts_require ?? (isOpen ? 'none' : 'x509'), meets ?? 'x509']);
   const bundle = lastKnown(facts.secrets)?.value;
   if (bundle === undefined || observed.server.kind === 'unknown')
     return loginsReport.write({ logins: { allows, switches: false } });

@@ -1,14 +1,13 @@
 /** Decides from what the members publish how strict the accounts can be, and which are no longer used. Pure. */
 import { beganWithData } from '../../../cluster/record/epochs.ts';
 import { serviceReport } from '../../../cluster/reports/service.ts';
-import { isSecureByDefault } from '../../../failover/lossless/origin.ts';
 import { serverReport } from '../../../failover/role/server-report.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { LoginRow } from '../observed.ts';
 import type { RoleContext } from '../replication/desired/context.ts';
 import { wouldStall } from '../replication/desired/waiting.ts';
-import { tlsModeOf } from '../tls/mode.ts';
+import { hasTlsByDefault, tlsModeOf } from '../tls/mode.ts';
 import { isPlain, memberTlsIn, sqlClientReport } from '../tls/published.ts';
 import { clientLoginsReport, loginsReport } from './published.ts';
 import { type Requirement, requirementOn, strictest, weakest } from './requirement.ts';
@@ -73,7 +72,7 @@ export const accountRules = (context: RoleContext): AccountRules => {
   const next = requirementFor(membersOf(facts), input.service, current);
   return {
     requires: wouldStall(context) ? weakest([current, next]) : next,
-    drops: record !== undefined && (isSecureByDefault(record) || tlsModeOf(input.options, record) !== 'off'),
+    drops: record !== undefined && (hasTlsByDefault(record) || tlsModeOf(input.options, record) !== 'off'),
     isAdopted: beganWithData(record),
   };
 };

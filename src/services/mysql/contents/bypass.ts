@@ -1,7 +1,6 @@
 /** What the check `read-only` says of accounts that read_only does not stop. Pure. */
 
-import type { BaseFacts, ProfileInput } from '../../../engine/profile/profile.ts';
-import { clusterHasDefault } from '../../../failover/lossless/origin.ts';
+import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import { shellWord } from '../../../lib/shell.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { CheckVerdict } from '../../common/check-verdict.ts';
@@ -14,14 +13,12 @@ import { parseGrantee, remoteBypass, revokeStatement } from './privileges.ts';
 export interface BypassRules {
   /** The option allow_read_only_writers. */
   readonly isAllowed: boolean;
-  readonly isNew: boolean;
   /** The roles through which remote accounts have READ_ONLY ADMIN. */
   readonly roles: readonly Grantee[];
 }
 
 export const bypassRules = (
   { options }: ProfileInput<MysqlOptions>,
-  base: BaseFacts,
   { server, contents }: Observed,
 ): BypassRules => {
   const state = lastKnown(server)?.value;
@@ -29,7 +26,6 @@ export const bypassRules = (
   const holders = state && remoteBypass(state, contents?.privileges?.roles ?? [], own).holders;
   return {
     isAllowed: options.allow_read_only_writers,
-    isNew: clusterHasDefault(lastKnown(base.roles)?.value, 'strictContents'),
     roles: holders?.filter(({ host }) => host === undefined) ?? [],
   };
 };
@@ -37,17 +33,16 @@ export const bypassRules = (
 /** Describes the accounts that bypass read_only; undefined if there are none. `counts`: they degrade a replica. */
 export const evaluateBypass = (
   server: ServerState,
-  { isAllowed, isNew, roles }: BypassRules = { isAllowed: false, isNew: false, roles: [] },
+  { isAllowed, roles }: BypassRules = { isAllowed: false, roles: [] },
 ): { readonly counts: boolean; readonly because: string; readonly revoke?: string } | undefined => {
-  const isMysql = server.superReadOnly !== undefined;
   const names = [...server.bypass, ...roles.map(({ user }) => `those with the role ${user}`)];
-  // super_read_only stops every account. Older clusters keep the outcome that they had.
-  if (names.length === 0 || (isMysql && isNew)) return undefined;
-  const found = `these accounts ${isMysql ? 'can get past read_only' : 'can write on a replica'}: ${names.join(', ')}`;
+  // super_read_only stops every account.
+  if (names.length === 0 || server.superReadOnly !== undefined) return undefined;
+  const found = `these accounts can write on a replica: ${names.join(', ')}`;
   if (isAllowed) return { counts: false, because: `${found}; allow_read_only_writers permits that` };
   const revoke = revokeStatement(server, [...server.bypass.map(parseGrantee), ...roles]);
   return {
-    counts: isNew || server.bypass.length > 0,
+    counts: true,
     because: `${found}. Sessions keep a privilege until they reconnect. ${whereToWrite(server)}: ${revoke}`,
     revoke,
   };

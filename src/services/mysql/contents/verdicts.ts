@@ -1,7 +1,5 @@
 /** The checks of the server's events, tables and accounts. Pure. */
 
-import type { BaseFacts } from '../../../engine/profile/profile.ts';
-import { clusterHasDefault } from '../../../failover/lossless/origin.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { docPage } from '../../../model/remedies.ts';
 import { type CheckVerdict, defineCheck } from '../../common/check-verdict.ts';
@@ -91,14 +89,12 @@ const eventsVerdict = ({ events, scheduler }: Contents, isPrimary: boolean, weig
 
 /** A finding counts once, on the primary, where it is fixed. In a cluster of an earlier release it changes no exit code. */
 export const contentVerdicts = (
-  base: BaseFacts,
   { contents = {}, server }: Observed,
   role: RecordedRole,
 ): readonly CheckVerdict[] => {
   const { readOnly, standby } = lastKnown(server)?.value ?? {};
   const isPrimary = role.kind === 'writer' && readOnly === false && standby === undefined;
-  const weight =
-    isPrimary && clusterHasDefault(lastKnown(base.roles)?.value, 'strictContents') ? 'degraded' : 'pass';
+  const weight = isPrimary ? 'degraded' : 'pass';
   const verdicts = [
     tablesVerdict(contents, weight, whereToWrite(lastKnown(server)?.value)),
     eventsVerdict(contents, isPrimary, weight),

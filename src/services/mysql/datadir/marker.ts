@@ -27,6 +27,8 @@ export interface Marker {
   readonly tuned?: true;
   /** MariaDB: the cluster has the option `statistics` by default. */
   readonly statistics?: true;
+  /** MySQL: a change-over found the server without the plugins of semi-synchronous replication. This causes one restart. */
+  readonly lackedPlugins?: true;
   /** MariaDB, with the option `tuning`: the data has GTIDs of another domain than 0. */
   readonly otherDomains?: true;
 }

@@ -128,5 +128,6 @@ export const settingsFiles = (input: ConfigInput): readonly FileWant[] => [
 export const coldOf = (input: ConfigInput): string => {
   const tunedNames = [...tuned(input).keys()].map((key) => [key, ''] as const);
   const settings = new Map([...tunedNames, ...coldSettings(input, named)]);
+  if (input.marker?.lackedPlugins) settings.set('plugins', '');
   return fingerprintOf([configFile(input, settings), unitFile(input)]);
 };

@@ -3,10 +3,11 @@
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import { originOf } from '../../../failover/lossless/origin.ts';
 import type { Facts } from '../../../model/facts.ts';
-import { hasDefault } from '../../../model/generations.ts';
+import { databaseFactsOf } from '../../../model/formed.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { DesiredStage } from '../../../model/want.ts';
 import { sideStage } from '../../common/desired-stage.ts';
+import { lacksPlugins } from '../change-over.ts';
 import { encodeMarker, type Marker, names } from '../datadir/marker.ts';
 import { parseBinlogState } from '../gtid/mariadb-state.ts';
 import type { Observed, ServerState } from '../observed.ts';
@@ -17,21 +18,18 @@ import { write } from './steps.ts';
 type Input = ProfileInput<MysqlOptions>;
 
 /** It only adds fields, so a reading that fails takes nothing back. An adopted server may have been tuned in its own option files. */
-export const withTuning = (
-  marker: Marker,
-  { options }: Input,
-  { roles }: Facts,
-  server: ServerState,
-): Marker => {
-  const origin = originOf(lastKnown(roles)?.value);
-  const generation = origin?.adopted ? undefined : origin?.defaults;
+export const withTuning = (marker: Marker, input: Input, { roles }: Facts, server: ServerState): Marker => {
+  const record = lastKnown(roles)?.value;
+  const origin = originOf(record);
+  const formed = databaseFactsOf(origin?.adopted ? undefined : origin?.defaults);
   const next: Marker = {
     ...marker,
-    ...(hasDefault('tuning', generation) && { tuned: true }),
-    ...(hasDefault('statistics', generation) && marker.dialect === 'mariadb' && { statistics: true }),
+    ...(formed.isTuned && { tuned: true }),
+    ...(formed.countsStatements && marker.dialect === 'mariadb' && { statistics: true }),
+    ...(lacksPlugins(input, record, server) && { lackedPlugins: true }),
   };
   const writers = [...(parseBinlogState(server.executed)?.keys() ?? [])];
-  return isTuned(options, next) && writers.some((key) => !key.startsWith('0-'))
+  return isTuned(input.options, next) && writers.some((key) => !key.startsWith('0-'))
     ? { ...next, otherDomains: true }
     : next;
 };

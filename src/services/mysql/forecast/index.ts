@@ -1,6 +1,5 @@
 /** Adds the checks that forecast a stop to the profile of MariaDB and MySQL, and the large transactions to a switchover's plan. */
 import type { BaseFacts, Profile } from '../../../engine/profile/profile.ts';
-import { originOf } from '../../../failover/lossless/origin.ts';
 import { rollbacksReport } from '../../../failover/switchover/blockers.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { checkWithForecasts, type Forecaster, forecastMs } from '../../common/forecast/check.ts';
@@ -17,7 +16,6 @@ import { outlookVerdicts } from './verdicts.ts';
 const surveyOf = perServer(() => new Survey());
 
 const forecaster: Forecaster<MysqlOptions> = {
-  defaults: async (_, { roles }) => originOf(lastKnown(roles)?.value)?.defaults,
   verdicts: async ({ service, options: { socket } }, { sql }, ctx) => {
     const outlook = await readOutlook(sql, socket, limits, withinAfterStartup(ctx, forecastMs));
     const verdicts = outlookVerdicts(service, outlook, limits);

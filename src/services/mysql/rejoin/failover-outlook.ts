@@ -5,12 +5,11 @@ import { clusterPause } from '../../../cluster/pause.ts';
 import { highestClaim, lastActivated } from '../../../cluster/record/epochs.ts';
 import { newestVoters } from '../../../cluster/voters/listed.ts';
 import type { BaseFacts, ProfileInput } from '../../../engine/profile/profile.ts';
-import { clusterHasDefault } from '../../../failover/lossless/origin.ts';
 import { serverReport } from '../../../failover/role/server-report.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { type PeerStatus, peerStatus } from '../../../model/peer.ts';
 import { lastKnown } from '../../../model/reading.ts';
-import type { ClaimEntry, RoleRecord } from '../../../model/roles.ts';
+import type { ClaimEntry } from '../../../model/roles.ts';
 import type { MysqlOptions } from '../options.ts';
 
 const votersOf = ({ roles }: BaseFacts) => {
@@ -47,9 +46,6 @@ export const failoverProgress = (service: string, facts: BaseFacts): string => {
   return [lastActivated(record)?.epoch, ...left].join(' ');
 };
 
-const givesWay = ({ crash_failover }: MysqlOptions, record: RoleRecord): boolean =>
-  crash_failover ?? clusterHasDefault(record, 'crashFailover');
-
 /** Whether another host has claimed a later epoch, or the others are about to elect one that can commit without this server. */
 export const expectsSuccessor = (
   { service, options }: Pick<ProfileInput<MysqlOptions>, 'service' | 'options'>,
@@ -64,7 +60,7 @@ export const expectsSuccessor = (
   const isAllowed = election !== undefined && election.forbidden === undefined && !clusterPause(roles, at);
   if (roles.kind === 'unknown' || !isAllowed) return false;
   if (!hasMajority(facts)) return true;
-  if (!givesWay(options, roles.value)) return false;
+  if (options.crash_failover === false) return false;
   const witnesses = others.filter(
     (status) => serverReport.fresh(status, service).durability?.witness?.epoch === held.epoch,
   );

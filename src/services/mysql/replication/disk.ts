@@ -1,10 +1,13 @@
 /** Where this host's server writes, and which rows of its process list are commits that wait. Pure. */
+
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import type { Facts } from '../../../model/facts.ts';
+import { lastKnown } from '../../../model/reading.ts';
 import type { ServerDisk, WaitingCommit } from '../../../model/server-disk.ts';
 import { dialects } from '../dialect/index.ts';
 import type { Observed } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
+import { isBeforeLossless } from './failover-option.ts';
 
 const inCommit = /^(commit|query end|writing to binlog|waiting for handler commit)/i;
 const noSpace = /^waiting for (disk space|someone to free space)/i;
@@ -22,14 +25,14 @@ const waitOf = (state: string, statement: string): WaitingCommit['waitsFor'] | u
 };
 
 export const serverDisk = (
-  { options }: ProfileInput<MysqlOptions>,
-  _facts: Facts,
+  { options, config }: ProfileInput<MysqlOptions>,
+  { roles }: Facts,
   { dialect }: Observed,
 ): ServerDisk => ({
   unit: dialects[dialect].unit,
   user: 'mysql',
   paths: [options.datadir],
-  failover: options.disk_failover,
+  failover: options.disk_failover ?? !isBeforeLossless({ options, config }, lastKnown(roles)?.value),
   waiting: {
     target: { socket: options.socket },
     // MariaDB's information_schema.processlist needs a temporary table on disk.

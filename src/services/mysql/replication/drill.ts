@@ -3,11 +3,12 @@
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import type { DrillSettings } from '../../../model/drill.ts';
 import type { Facts } from '../../../model/facts.ts';
+import { lastKnown } from '../../../model/reading.ts';
 import { tagsOf } from '../../common/replication/follow-up-options.ts';
 import { dialects } from '../dialect/index.ts';
 import type { DialectName, Observed } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
-import { isByAgents } from '../source/options.ts';
+import { isByAgents } from './failover-option.ts';
 
 /** The client's own default socket differs between distributions. */
 const clientOf = (dialect: DialectName, { socket }: MysqlOptions): string =>
@@ -15,12 +16,12 @@ const clientOf = (dialect: DialectName, { socket }: MysqlOptions): string =>
 
 export const drill = (
   input: ProfileInput<MysqlOptions>,
-  _facts: Facts,
+  { roles }: Facts,
   { dialect }: Observed,
 ): DrillSettings => ({
   fencing: input.options.fencing,
   ...(input.options.durability && { durability: input.options.durability }),
-  ...(isByAgents(input.options) ? { byAgents: true } : {}),
+  ...(isByAgents(input, lastKnown(roles)?.value) ? { byAgents: true } : {}),
   client: clientOf(dialect, input.options),
   server: { socket: input.options.socket, port: input.options.port, unit: dialects[dialect].unit },
   roleStore: input.config.roles.provider,

@@ -8,7 +8,7 @@ import type { DurabilityReport } from '../../../failover/lossless/report.ts';
 import { type Notes, testimonyOf, unionOf } from '../../../failover/lossless/testimony.ts';
 import type { Gtids } from '../../../failover/role/types.ts';
 import { hasBeenOutdated } from '../../../failover/upgrade/order.ts';
-import { currentGeneration } from '../../../model/generations.ts';
+import { formedNow } from '../../../model/formed.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Holder, Origin, RoleRecord } from '../../../model/roles.ts';
 import { isStandIn } from '../../common/replication/in-sync.ts';
@@ -53,12 +53,12 @@ export const fencedEpoch = (facts: BaseFacts, service: string): number | undefin
 export const fencedWith = (facts: BaseFacts, service: string): string | undefined =>
   currentNote(facts, fencedNote(service))?.gtids;
 
-/** Data that has the agent's accounts and no origin comes from a cluster of an older release. */
+/** Data that has the agent's accounts and no origin stays without one. */
 export const originOfData = ({ origin, accounts }: ServerState, marker: Marker): Origin | undefined =>
   origin ??
   (accounts.length > 0
     ? undefined
-    : { defaults: currentGeneration.database, adopted: marker.adopted && marker.restored === undefined });
+    : { defaults: formedNow.database, adopted: marker.adopted && marker.restored === undefined });
 
 export const wantedOf = ({ durability, fencing }: MysqlOptions, { roles }: BaseFacts): Durability =>
   wantedDurability({ option: durability, fencing }, lastKnown(roles)?.value);

@@ -2,10 +2,8 @@
 
 import { highestClaim } from '../../../cluster/record/epochs.ts';
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
-import { clusterHasDefault } from '../../../failover/lossless/origin.ts';
 import { serverReport } from '../../../failover/role/server-report.ts';
 import type { Facts } from '../../../model/facts.ts';
-import type { DatabaseDefault } from '../../../model/generations.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Published } from '../../../model/report.ts';
 import { pauseInForce } from '../../../model/state.ts';
@@ -13,8 +11,9 @@ import { openingNote } from '../../common/replication/notes.ts';
 import { declinedOrder } from '../../common/replication/switchover.ts';
 import { dialects } from '../dialect/index.ts';
 import type { Observed } from '../observed.ts';
-import { electsOf, type MysqlOptions } from '../options.ts';
+import type { MysqlOptions } from '../options.ts';
 import { gtidsOf } from './durability.ts';
+import { electsOf } from './failover-option.ts';
 
 type Input = ProfileInput<MysqlOptions>;
 
@@ -39,27 +38,14 @@ const isHeld = ({ service }: Input, facts: Facts, { unit, server }: Observed): b
   );
 };
 
-/** Whether the agents do beside Orchestrator what that option leaves to either. */
-const isForAgents = (
-  input: Input,
-  { roles }: Facts,
-  key: 'switchover' | 'failover_first',
-  name: DatabaseDefault,
-): boolean => {
-  const choice = input.options[key];
-  const isChosen =
-    choice === undefined ? clusterHasDefault(lastKnown(roles)?.value, name) : choice === 'agents';
-  return electsOf(input) === 'backstop' && isChosen;
-};
-
 export const publishElection = (input: Input, facts: Facts, observed: Observed): Published => {
-  const elects = electsOf(input);
+  const elects = electsOf(input, lastKnown(facts.roles)?.value);
   if (elects === undefined) return {};
   const { server, unit } = observed;
   const part = {
     elects,
-    switchesOver: isForAgents(input, facts, 'switchover', 'agentsSwitchOver') || undefined,
-    goesFirst: isForAgents(input, facts, 'failover_first', 'agentsGoFirst') || undefined,
+    switchesOver: (elects === 'backstop' && input.options.switchover !== 'orchestrator') || undefined,
+    goesFirst: (elects === 'backstop' && input.options.failover_first !== 'orchestrator') || undefined,
   };
   if (server.kind === 'unknown') {
     const isDown = unit.kind === 'known' && !['active', 'reloading'].includes(unit.value.active);

@@ -1,10 +1,8 @@
 /** A replica's backlog in transactions, and the wait for a group commit by which a primary slows its writers. Pure. */
 
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
-import { clusterHasDefault } from '../../../failover/lossless/origin.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { CommitDelay, FlowControl } from '../../../model/flow-control.ts';
-import { lastKnown } from '../../../model/reading.ts';
 import { limitSecondsOf } from '../../common/replication/backlog-option.ts';
 import { dialects } from '../dialect/index.ts';
 import { number, text } from '../dialect/rows.ts';
@@ -50,12 +48,11 @@ const delayOf = (dialect: DialectName): CommitDelay => {
 
 export const flowControl = (
   { options }: ProfileInput<MysqlOptions>,
-  { roles }: Facts,
+  _facts: Facts,
   { dialect }: Observed,
 ): FlowControl => {
   const { replicationQuery, readReplication, behind } = dialects[dialect];
-  const isDefault =
-    options.max_backlog === undefined && clusterHasDefault(lastKnown(roles)?.value, 'boundedBacklog');
+  const isDefault = options.max_backlog === undefined;
   return {
     limitSeconds: isDefault ? defaultSeconds : limitSecondsOf(options),
     isDefault,

@@ -4,7 +4,6 @@ import { clusterStatuses, highestClaim } from '../../../cluster/record/epochs.ts
 import type { BaseFacts, ProfileInput } from '../../../engine/profile/profile.ts';
 import { acknowledgersOf, type Reports } from '../../../failover/drill/acknowledgers.ts';
 import { reasonsOf } from '../../../failover/drill/lossless.ts';
-import { clusterHasDefault } from '../../../failover/lossless/origin.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { type CheckVerdict, defineCheck } from '../../common/check-verdict.ts';
 import { cancelledWarning } from '../../common/replication/cancelled-commits.ts';
@@ -61,14 +60,13 @@ const ofLossless = (server: ServerState, reports: Reports, acks: number): CheckV
   return say('pass', found, 'their agents say so');
 };
 
-const ofLossy = ({ semiSyncSource, semiSync }: ServerState, { record }: Reports): CheckVerdict => {
+const ofLossy = ({ semiSyncSource, semiSync }: ServerState): CheckVerdict => {
   const say = expecting('commits as configured');
   if (!semiSyncSource) return say('pass', 'async', 'a failover can lose the last commits');
   if (semiSync?.active !== false)
     return say('pass', 'semi-sync', 'it falls back after 10 s without a replica');
-  // A cluster of an earlier release keeps its exit codes.
   return say(
-    clusterHasDefault(record, 'losslessCommits') ? 'degraded' : 'pass',
+    'degraded',
     'semi-sync has fallen back to async',
     'until a replica has caught up, a failover can lose the last commits',
   );
@@ -104,9 +102,7 @@ export const durabilityVerdict = (
     return say('pass', 'a replica', `another server holds epoch ${role.epoch}`);
   const { lossless } = reports.top;
   const verdict =
-    lossless === undefined
-      ? ofLossy(server.value, reports)
-      : ofLossless(server.value, reports, lossless.acks);
+    lossless === undefined ? ofLossy(server.value) : ofLossless(server.value, reports, lossless.acks);
   const { semiSync } = server.value;
   if (semiSync === undefined) return verdict;
   const isKilling = lossless !== undefined && clientsKillCommits(input.service, base, observed);

@@ -10,12 +10,7 @@ interface Options {
   readonly source?: SourceOptions | undefined;
   readonly durability?: string | undefined;
   readonly fencing: string;
-  readonly failover: string;
 }
-
-/** Orchestrator would take a standby's primary for a replica of the source, and would make its successor writable. */
-export const isByAgents = ({ failover, source }: Options): boolean =>
-  failover === 'agents' || source !== undefined;
 
 export const sourceProblems = ({ source, durability, fencing }: Options): readonly string[] =>
   source === undefined

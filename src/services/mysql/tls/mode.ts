@@ -1,7 +1,8 @@
 /** Derives the TLS mode that a cluster is to have from its options and its origin. Pure. */
 
+import { hasSafeDefaults } from '../../../cluster/record/change-over.ts';
 import { rewoundNote } from '../../../cluster/reports/rewind.ts';
-import { isSecureByDefault } from '../../../failover/lossless/origin.ts';
+import { factsOf, isAdopted } from '../../../failover/lossless/origin.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { RoleRecord } from '../../../model/roles.ts';
@@ -32,6 +33,15 @@ export const isRequiredBySettings = (settings: Settings): boolean =>
       variableName(key).replace(/^loose_/, '') === requireVariable && /^(on|true|1)$/i.test(String(value)),
   );
 
+/**
+ * An adopted server has no TLS by default: its clients may rely on the certificate that it has. `bringsData`: the cluster is to adopt or
+ * restore data, whose origin only the first claim tells.
+ */
+export const hasTlsByDefault = (record: RoleRecord, bringsData = false): boolean =>
+  record.writers.length === 0
+    ? !bringsData
+    : !isAdopted(record) && (hasSafeDefaults(record) || factsOf(record).hadTls);
+
 /** Undefined if that depends on the record, and the record was never read. */
 export const tlsModeOf = (
   { tls, settings, adopt, backup, clone }: Options,
@@ -41,7 +51,7 @@ export const tlsModeOf = (
   const { mode } = tlsSettingsOf(tls);
   if (mode !== undefined) return mode === 'on' ? on : mode;
   if (certificateSettings(settings).length > 0) return 'off';
-  return record && (isSecureByDefault(record, adopt || (clone ?? backup?.begin) !== undefined) ? on : 'off');
+  return record && (hasTlsByDefault(record, adopt || (clone ?? backup?.begin) !== undefined) ? on : 'off');
 };
 
 /** The same from a host's facts. After a rewind, or on a member, an empty record does not mean a new cluster. */

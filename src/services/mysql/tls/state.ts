@@ -3,7 +3,6 @@ import * as z from 'zod';
 import { highestClaim } from '../../../cluster/record/epochs.ts';
 import { serviceReport } from '../../../cluster/reports/service.ts';
 import type { BaseFacts, ProfileInput } from '../../../engine/profile/profile.ts';
-import { serverReport } from '../../../failover/role/server-report.ts';
 import { sha256 } from '../../../lib/sha256.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { field } from '../../../model/fields.ts';
@@ -14,7 +13,6 @@ import { accountsNeedTls, requirementOn } from '../accounts/requirement.ts';
 import type { Observed } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
 import { decideTls, decideVerification, type Others, type TlsPlan } from './decide.ts';
-import { certificateSettings, tlsModeIn } from './mode.ts';
 import type { ObservedTls, WrittenTls } from './observed.ts';
 import { type MemberTls, memberTlsIn, serverTlsReport, sqlClientsIn } from './published.ts';
 
@@ -136,12 +134,9 @@ export const isRotating = ({ own, authorities, certificates: [main] }: TlsState)
 
 export const publishTls = (input: Input, facts: Seen, observed: Observed): Published => {
   const state = tlsStateOf(input, facts, observed);
-  if (state !== undefined)
-    return {
-      ...serverTlsReport.write({ serverTls: state.own }),
-      ...(isRotating(state) && serviceReport.write({ keysPending: true })),
-    };
-  const { options } = input;
-  const isChosen = options.tls !== undefined || certificateSettings(options.settings).length > 0;
-  return !isChosen && tlsModeIn(options, facts, true) === 'off' ? serverReport.write({ tlsUnset: true }) : {};
+  if (state === undefined) return {};
+  return {
+    ...serverTlsReport.write({ serverTls: state.own }),
+    ...(isRotating(state) && serviceReport.write({ keysPending: true })),
+  };
 };

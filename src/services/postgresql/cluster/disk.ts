@@ -15,7 +15,7 @@ export const serverDisk = (input: Input): ServerDisk => {
     unit,
     user: account,
     paths: [data, `${data}/pg_wal`],
-    failover: input.options.disk_failover,
+    failover: input.options.disk_failover ?? true,
     waiting: {
       target: memberPlacesOf(input).target,
       query,

@@ -13,17 +13,15 @@ import { tagsOf } from '../../common/replication/follow-up-options.ts';
 import { guardedOf } from '../../common/replication/guarded.ts';
 import { promotionOf } from '../../common/replication/role-input.ts';
 import { dnsNameOf } from '../../common/replication/route53.ts';
-import { untunedWarning } from '../../common/tuning.ts';
 import { checkDisk } from '../check-disk.ts';
 import { memberTlsMode } from '../desired-tls.ts';
 import { observe } from '../observe.ts';
-import { defaultsOf, type Observed } from '../observed.ts';
-import type { Input, PostgresqlOptions } from '../options.ts';
+import type { Observed } from '../observed.ts';
+import type { PostgresqlOptions } from '../options.ts';
 import { placesOf } from '../places.ts';
 import { slotWatches } from '../slots/index.ts';
 import { physicalProblems } from '../standby/link.ts';
 import { publishSource, sourceVerdicts } from '../standby/verdict.ts';
-import { isTuned } from '../tuning.ts';
 import { verdicts } from '../verdicts.ts';
 import { cancelsLately } from './cancelled-commits.ts';
 import { memberStages } from './desired.ts';
@@ -109,13 +107,6 @@ const primary: PrimaryOperations<PostgresqlOptions, Observed> = {
   }),
 };
 
-const tuningWarning = (input: Input, observed: Observed) => {
-  const defaults = defaultsOf(observed);
-  return input.options.tuning === undefined && defaults !== undefined && !isTuned(input, defaults)
-    ? untunedWarning("the WAL and the planner's costs are not set for this machine's disk")
-    : {};
-};
-
 export const replicated = ({ alone: _, ...single }: Postgresql): Postgresql => ({
   ...single,
   votes: true,
@@ -149,8 +140,7 @@ export const replicated = ({ alone: _, ...single }: Postgresql): Postgresql => (
       return [
         ...verdicts(input, base, own)
           .map((one) => (server?.delaySeconds === undefined ? one : withLateLogin(one)))
-          .map((one) => (one.check === 'tls' && warning ? { ...one, warning } : one))
-          .map((one) => (one.check === 'process' ? { ...one, ...tuningWarning(input, observed) } : one)),
+          .map((one) => (one.check === 'tls' && warning ? { ...one, warning } : one)),
         ...memberVerdicts(input, base, observed).map((one) =>
           one.check === 'durability' ? { ...one, ...cancelled } : one,
         ),

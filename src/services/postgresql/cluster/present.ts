@@ -4,12 +4,13 @@ import { isReader } from '../../../cluster/readers.ts';
 import { activationOf } from '../../../cluster/record/epochs.ts';
 import { serviceReport } from '../../../cluster/reports/service.ts';
 import { addressOf } from '../../../cluster/voters/listed.ts';
+import { publishComing } from '../../../failover/change-over/report.ts';
 import { wantedDurability } from '../../../failover/lossless/origin.ts';
 import type { DurabilityReport } from '../../../failover/lossless/report.ts';
+import { waitsForTwo } from '../../../failover/lossless/terms.ts';
 import { serverReport } from '../../../failover/role/server-report.ts';
 import type { RoleInput } from '../../../failover/role/types.ts';
 import type { Facts } from '../../../model/facts.ts';
-import { databaseDefaults } from '../../../model/generations.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Published } from '../../../model/report.ts';
 import type { ClaimEntry } from '../../../model/roles.ts';
@@ -193,8 +194,8 @@ export const presentOf = (input: Input, facts: Facts, observed: Observed): Prese
     durability: {
       option: options.durability,
       report,
-      // No PostgreSQL cluster is older than the default of TLS, though an adopted server may be.
-      origin: { defaults: Math.max(databaseDefaults.tls.since, defaultsOf(observed) ?? 0), adopted },
+      // A lower number would tell an agent that has yet to be upgraded to commit asynchronously.
+      origin: { defaults: Math.max(3, defaultsOf(observed) ?? 0), adopted },
       released: closed?.incarnation === incarnation ? closed.epochs : [],
       cancellable: true,
       mostAcks: 2,
@@ -333,6 +334,16 @@ export const publishMember = (input: Input, observed: Observed, facts: Facts): P
       ? afterShutdown(input, facts, observed)
       : !isPromoting(observed) && ofServer(present)),
     ...publishDelay(input, facts, serverOf(observed)?.delaySeconds),
+    ...publishComing(
+      lastKnown(facts.roles)?.value,
+      (record) => ({
+        acknowledgements:
+          wantedDurability({ option: input.options.durability, fencing: 'strict' }, record) === 'lossless' &&
+          waitsForTwo(record),
+      }),
+      input.options.maintenance_window,
+      facts.at.wall,
+    ),
     // The primary alone decides whose acknowledgements count.
     ...publishInSync(input, facts, {
       mute: false,

@@ -4,7 +4,6 @@
  */
 
 import type { Facts } from '../../../model/facts.ts';
-import { hasDefault } from '../../../model/generations.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Published } from '../../../model/report.ts';
 import type { Want } from '../../../model/want.ts';
@@ -14,7 +13,7 @@ import type { CheckVerdict } from '../../common/check-verdict.ts';
 import { textFile } from '../../common/desired-files.ts';
 import { memberAuthorityLine } from '../desired-tls.ts';
 import { editsIn, parseWritten } from '../edits.ts';
-import { defaultsOf, type Observed, textsOf } from '../observed.ts';
+import { type Observed, textsOf } from '../observed.ts';
 import type { Input, PostgresqlOptions } from '../options.ts';
 import { placesOf } from '../places.ts';
 import type { Lines } from '../settings.ts';
@@ -44,8 +43,7 @@ export const hasOwnClientAuthority = ({ settings }: PostgresqlOptions): boolean 
 type Posture = 'none' | 'presents' | 'demands' | 'refuses';
 
 const isWanted = ({ options }: Input, observed: Observed): boolean =>
-  observed.tls !== undefined &&
-  (options.verify_members ?? hasDefault('verifiedMembers', defaultsOf(observed)));
+  observed.tls !== undefined && options.verify_members !== false;
 
 const postureOf = (input: Input, observed: Observed): Posture => {
   const disk = lastKnown(observed.disk)?.value;
@@ -78,8 +76,7 @@ const obstacleOf = (
   const refusing = all.find(({ posture }) => posture === 'refuses');
   if (refusing !== undefined)
     return [`${refusing.name} has its own ${caSetting}`, 'remove that setting, or set verify_members: false'];
-  const changeOver = 'set verify_members: true on all members; nothing restarts';
-  if (!isWanted(input, observed)) return ['the data is from an earlier release', changeOver];
+  if (!isWanted(input, observed)) return ['it is turned off', 'remove verify_members: false'];
   const problem = certificate?.material.problem;
   if (problem !== undefined && certificate?.trust === undefined) return [problem.because, problem.remedy];
   // A host that joins, or does not answer, lowers nobody's security.
@@ -93,7 +90,7 @@ const obstacleOf = (
     ? undefined
     : [
         `none is known on ${lacking.map(({ name }) => name).join(', ')}`,
-        `start their agents, and ${changeOver}`,
+        'start or upgrade their agents, and remove verify_members: false there',
       ];
 };
 

@@ -1,7 +1,5 @@
 /** Adds the checks that forecast a stop to the profile of a PostgreSQL server, single or in a cluster. */
 import type { Profile } from '../../../engine/profile/profile.ts';
-import { originOf } from '../../../failover/lossless/origin.ts';
-import { lastKnown } from '../../../model/reading.ts';
 import { databasesOf } from '../../common/declared/options.ts';
 import { checkWithForecasts, type Forecaster, forecastMs } from '../../common/forecast/check.ts';
 import { limits } from '../../common/forecast/limits.ts';
@@ -10,9 +8,8 @@ import { sequencesVerdict } from '../../common/forecast/verdicts.ts';
 import { withinAfterStartup } from '../../common/observe.ts';
 import { perServer } from '../../common/per-server.ts';
 import { memberPlacesOf } from '../cluster/places.ts';
-import { parseDataMarker } from '../observed.ts';
 import { databaseOf, type PostgresqlOptions } from '../options.ts';
-import { placesOf, socketOf } from '../places.ts';
+import { socketOf } from '../places.ts';
 import { readOutlook } from './observe.ts';
 import { readSequences } from './sequences.ts';
 import { outlookVerdicts } from './verdicts.ts';
@@ -20,11 +17,6 @@ import { outlookVerdicts } from './verdicts.ts';
 const surveyOf = perServer(() => new Survey());
 
 const forecaster: Forecaster<PostgresqlOptions> = {
-  defaults: async (input, { roles }, { files }) => {
-    if (input.options.replication) return originOf(lastKnown(roles)?.value)?.defaults;
-    const marker = parseDataMarker(await files.read(placesOf(input).marker).catch(() => undefined));
-    return marker.kind === 'ok' ? marker.value.defaults : undefined;
-  },
   verdicts: async (input, { sql }, ctx) => {
     const { service, options } = input;
     const socket = socketOf(input);

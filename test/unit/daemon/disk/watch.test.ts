@@ -22,7 +22,6 @@ const healthy = { diskFreeBytes: 50 * gb, diskBytes: 100 * gb, diskTested: true 
 
 /** Functions get the second. */
 interface World {
-  readonly defaults?: number;
   readonly failover?: boolean;
   readonly freeBytes?: (second: number) => number;
   readonly sectors?: (second: number) => number | undefined;
@@ -33,14 +32,14 @@ interface World {
   readonly facts?: (second: number) => Partial<Facts>;
 }
 
-const recordOf = (defaults: number) =>
+const recordOf = () =>
   by.record({
-    writers: [by.writerEntry(1, 'i-1', { origin: { defaults, adopted: false }, lossless: { acks: 1 } })],
+    writers: [by.writerEntry(1, 'i-1', { lossless: { acks: 1 } })],
     opened: [by.openedEntry(1)],
   });
 
 const play = async (world: World, seconds = 20) => {
-  const { defaults = 5, replicas = [{}, {}] } = world;
+  const { replicas = [{}, {}] } = world;
   const clock = new FakeClock();
   const seen = { tests: 0, switchovers: [] as string[], hangs: [] as unknown[], resigned: [] as number[] };
   const woken: number[] = [];
@@ -49,7 +48,7 @@ const play = async (world: World, seconds = 20) => {
     unit: 'db.service',
     user: 'db',
     paths: ['/data'],
-    failover: world.failover,
+    failover: world.failover ?? true,
     waiting: { target: { socket: '/s' }, query: 'q', read: (row) => row as unknown as WaitingCommit },
   };
   const service = boundService('mysql', {
@@ -60,7 +59,7 @@ const play = async (world: World, seconds = 20) => {
   const factsNow = () =>
     by.facts('i-1', {
       at: clock.now(),
-      roles: known(recordOf(defaults), by.now),
+      roles: known(recordOf(), by.now),
       observed: { mysql: {} },
       election: { elects: 'first', hasSeenPrimary: true },
       ...world.facts?.(second),
@@ -172,7 +171,6 @@ describe('a stalled disk', () => {
   } as const;
   const untested = { server: { diskTested: false } };
   it.each<[string, World]>([
-    ['in a cluster of an earlier release', { defaults: 4 }],
     ['with disk_failover: false', { failover: false }],
     ["if a replica's disk has completed no test write", { replicas: [{}, untested] }],
     ["if a replica's disk is full", { replicas: [{}, { server: { diskFreeBytes: 0 } }] }],
@@ -182,20 +180,10 @@ describe('a stalled disk', () => {
     ],
     ['if a witness is missing', { replicas: [{}, { durability: { witness: undefined } }] }],
     ['if recoveries are disabled', { facts: () => ({ election: forbidden }) }],
-    ['without the role store', { facts: () => ({ roles: unknown('down', known(recordOf(5), by.now)) }) }],
+    ['without the role store', { facts: () => ({ roles: unknown('down', known(recordOf(), by.now)) }) }],
   ])('is only reported %s', async (_, world) => {
     const { resigned, hangs } = await play({ ...stalled, ...world });
     expect([resigned, hangs[9]]).toEqual([[], 'stalled']);
-  });
-
-  it('counts in an older cluster with disk_failover: true, which is told of that until it chooses', async () => {
-    const unset = await play({ defaults: 4 });
-    const on = await play({ ...stalled, defaults: 4, failover: true });
-    expect([unset, on].map(({ published }) => diskReport.decode(published).diskFailoverUnset)).toEqual([
-      true,
-      false,
-    ]);
-    expect(on.resigned[0]).toBe(6);
   });
 
   it('keeps the primary away for 30 s, and only once, if no successor comes', async () => {
@@ -267,7 +255,6 @@ describe('a disk that fills', () => {
       'while a large transaction commits',
       { freeBytes: () => gb, waiting: (s) => [{ waitsFor: 'log', seconds: s + 9 }] },
     ],
-    ['in a cluster of an earlier release', { freeBytes: () => 4 * gb, defaults: 4 }],
   ])('moves nothing %s', async (_, world) => {
     expect(await play(world)).toMatchObject({ switchovers: [], resigned: [] });
   });

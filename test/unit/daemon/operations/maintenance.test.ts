@@ -7,7 +7,7 @@ import {
 } from '../../../../src/daemon/operations/switchover-for-restart.ts';
 import { SwitchoverRequester } from '../../../../src/daemon/operations/switchover-requester.ts';
 import type { SwitchoverReport } from '../../../../src/failover/switchover/report.ts';
-import type { Outcome } from '../../../../src/model/plan.ts';
+import type { Outcome, Plan } from '../../../../src/model/plan.ts';
 import { decodeStatus } from '../../../../src/providers/peers/status.ts';
 import { type SwitchoverCase, switchoverInput } from '../../../support/builders/switchover.ts';
 import { FakeClock } from '../../../support/fakes/clock.ts';
@@ -22,6 +22,7 @@ const askedAt = async (given: SwitchoverCase, begins = true): Promise<readonly n
   const { facts, own } = switchoverInput({ self: 'i-1', ...given });
   const window = { opens: start + 10 * minuteMs, closes: start + 40 * minuteMs };
   const outcome = { stages: [{ pending: [{ subject: 'mariadb.service', window }] }] } as unknown as Outcome;
+  const plan = { stages: [] } as unknown as Plan;
   const minutes: number[] = [];
   const switchover = {
     start: async () => {
@@ -36,7 +37,10 @@ const askedAt = async (given: SwitchoverCase, begins = true): Promise<readonly n
   } as unknown as RestartSwitchoverDeps);
   for (let minute = 0; minute < 60; minute++) {
     // The request's own cycle ends while it is under way.
-    await Promise.all([maintenance.check({ facts, outcome }), maintenance.check({ facts, outcome })]);
+    await Promise.all([
+      maintenance.check({ facts, plan, outcome }),
+      maintenance.check({ facts, plan, outcome }),
+    ]);
     clock.advance(minuteMs);
   }
   return minutes;

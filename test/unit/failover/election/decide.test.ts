@@ -62,6 +62,19 @@ it('a passive voter is not elected, and holds up no other', () => {
   expect(decideElection(...onOther, entry, top)).toMatchObject({ kind: 'create' });
 });
 
+it.each([
+  ['is elected before its cluster has changed over', {}, { kind: 'wait', for: ['i-2 (10.0.0.2)'] }],
+  ['is not elected afterwards', { once: [by.changeOver] }, { kind: 'create' }],
+])('an outdated agent %s', (_, record, decision) => {
+  const since = by.now.mono;
+  const outage = { epoch: 1, since, cause: 'down', causeSince: since, votedAt: since } as const;
+  const input = { election: { elects: 'first', hasSeenPrimary: true, outage } } as const;
+  const peers = [by.outdated(told('i-2', 'a', witness('a'), {}, { ballot: { lost: 1 } }))];
+  expect(decideElection(...losslessCase({ self: 'i-3', peers, input, record }), entry, top)).toMatchObject(
+    decision,
+  );
+});
+
 it('a voter whose disk is nearly full lets one with room go first', () => {
   const since = by.now.mono;
   const outage = { epoch: 1, since, cause: 'down', causeSince: since, votedAt: since } as const;

@@ -54,6 +54,12 @@ const votesAt = (
 
 const streaming = { own: { ...replica, streams: true } };
 
+it('nobody votes while commits have yet to become lossless', () => {
+  expect(
+    votesAt(telling({ down: true }), () => ({ own: { ...replica, awaitsLossless: true } })),
+  ).toBeUndefined();
+});
+
 describe('a replica votes against the primary', () => {
   it.each<[string, PeerAnswer, number]>([
     ['at once when its server is down', telling({ down: true }), 1],

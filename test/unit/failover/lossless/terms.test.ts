@@ -39,7 +39,6 @@ describe('the first epoch', () => {
   it.each<[string, LosslessCase, object]>([
     ['the option says so', {}, { option: 'async' }],
     ['fencing is fast', { input: { fencing: 'fast' } }, {}],
-    ["the data is an older cluster's", {}, { origin: undefined }],
     ['adopted data has clients', { local: { adopted: true } }, {}],
     ['the server lacks the plugins', { own: report({ capable: false }) }, {}],
     ["a voter's agent is of an older release", { peers: [told('i-2', '', undefined)] }, {}],

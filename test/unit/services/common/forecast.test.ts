@@ -17,13 +17,11 @@ import { unhurried } from '../../../support/forecasts.ts';
 import { overviewIn } from '../../../support/overview/states.ts';
 
 interface Cluster {
-  readonly defaults?: number;
   readonly option?: ForecastsOption;
 }
 
-const checksOf = (outlook: Partial<Outlook> | 'silent', { defaults = 7, option }: Cluster = {}) =>
+const checksOf = (outlook: Partial<Outlook> | 'silent', { option }: Cluster = {}) =>
   checkWithForecasts(async () => [], {
-    defaults: async () => defaults,
     verdicts: async () =>
       outlook === 'silent' ? Promise.reject(new Error('timed out')) : outlookVerdictsOf(outlook),
   })({ service: 'mysql', options: { forecasts: option } } as never, {} as never, {} as never, unhurried());
@@ -44,10 +42,8 @@ describe('the age of transaction ids', () => {
     ['a normal age', 2.4e8, {}, 'pass', 0],
     ['days ahead', 6e8, {}, 'pass', 1],
     ['near the stop', 2.12e9, {}, 'degraded', 0],
-    ['near the stop, in an older cluster', 2.12e9, { defaults: 6 }, 'pass', 1],
-    ['near the stop, once that has changed over', 2.12e9, { defaults: 6, option: 'degrade' }, 'degraded', 0],
     ['near the stop, where only warnings are wanted', 2.12e9, { option: 'warn' }, 'pass', 1],
-    ['at the stop, in an older cluster too', 2.145e9, { defaults: 6 }, 'fail', 0],
+    ['at the stop, also where only warnings are wanted', 2.145e9, { option: 'warn' }, 'fail', 0],
   ] as const)('%s', async (_, age, cluster, outcome, warnings) => {
     const verdicts = await checksOf(agedBy(age), cluster);
     const status = statusWith(verdicts);
@@ -68,7 +64,7 @@ describe('the age of transaction ids', () => {
   });
 
   it('is notified without the names of its users', async () => {
-    const verdicts = await checksOf(agedBy(2.12e9), { defaults: 6 });
+    const verdicts = await checksOf(agedBy(2.12e9), { option: 'warn' });
     const view = { self: 'i-1', incarnation: '', answering: [], served: true, wall: 0, record: undefined };
     const firing = conditionsOf({ ...view, since: 0, overview: overviewIn(), verdicts }).filter(
       ({ holds }) => holds,
@@ -83,7 +79,7 @@ describe('the age of transaction ids', () => {
 
 it('a reading that fails is unknown, except where that would change an exit code', async () => {
   expect(await checksOf('silent')).toMatchObject([{ outcome: 'unknown', because: 'timed out' }]);
-  expect(await checksOf('silent', { defaults: 6 })).toEqual([]);
+  expect(await checksOf('silent', { option: 'warn' })).toEqual([]);
 });
 
 describe('a default of read-only', () => {

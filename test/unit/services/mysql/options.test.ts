@@ -13,7 +13,6 @@ describe('the options of a server', () => {
   it('all have defaults', () => {
     expect(optionsSchema.parse({})).toEqual({
       dialect: 'auto',
-      failover: 'orchestrator',
       socket: '/run/mysqld/mysqld.sock',
       datadir: '/var/lib/mysql',
       port: 3306,

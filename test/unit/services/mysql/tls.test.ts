@@ -12,7 +12,7 @@ import type {
   ObservedTls,
   WrittenTls,
 } from '../../../../src/services/mysql/tls/observed.ts';
-import { publishTls, tlsStateOf } from '../../../../src/services/mysql/tls/state.ts';
+import { tlsStateOf } from '../../../../src/services/mysql/tls/state.ts';
 import { tlsVerdicts } from '../../../../src/services/mysql/tls/verdict.ts';
 import { secretFor } from '../../../../src/tls/keys.ts';
 import * as by from '../../../support/builders/mysql.ts';
@@ -57,11 +57,6 @@ describe('the mode', () => {
     expect(tlsProblems(input({ tls: 'on', settings: { ssl_key: '/k' } }).options)).toEqual([
       expect.stringMatching(/^settings.ssl_key: .*tls.certificates/),
     ]);
-  });
-
-  it('is suggested to an older cluster that has not chosen', () => {
-    const published = (options: JsonObject) => publishTls(input(options), formed(), by.observed());
-    expect([published({}), published({ tls: 'off' })]).toEqual([{ tlsUnset: true }, {}]);
   });
 });
 

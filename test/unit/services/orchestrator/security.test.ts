@@ -260,10 +260,9 @@ describe('the firewall', () => {
     expect(await host.pass()).toMatchObject(reported);
   });
 
-  it('is absent without TLS, and removed by its option', async () => {
+  it('is there also without TLS, and is removed by its option', async () => {
     const host = Object.assign(equipped(), { tls: 'off' });
-    expect((await host.pass()).firewall).toBeUndefined();
-    await Object.assign(host, { tls: 'on' }).pass();
+    expect((await host.pass()).firewall?.wants).toContainEqual(expect.objectContaining({ running: true }));
     host.options = { raft_firewall: false };
     expect((await host.pass()).firewall?.wants).toMatchObject([
       { running: false },

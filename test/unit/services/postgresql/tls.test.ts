@@ -3,9 +3,8 @@ import { expect, it } from 'vitest';
 import { reveal } from '../../../../src/host/reveal.ts';
 import { known, unknown } from '../../../../src/model/reading.ts';
 import { sampleHostOf } from '../../../../src/model/sample-host.ts';
-import { certificateWants, tlsModeOf } from '../../../../src/services/postgresql/desired-tls.ts';
+import { certificateWants, memberTlsMode } from '../../../../src/services/postgresql/desired-tls.ts';
 import { observeTls } from '../../../../src/services/postgresql/observe-tls.ts';
-import { parseDataMarker } from '../../../../src/services/postgresql/observed.ts';
 import { validate } from '../../../../src/services/postgresql/options.ts';
 import { placesOf } from '../../../../src/services/postgresql/places.ts';
 import { verdicts } from '../../../../src/services/postgresql/verdicts.ts';
@@ -14,8 +13,6 @@ import { FakeClock } from '../../../support/fakes/clock.ts';
 import { FakeFiles } from '../../../support/fakes/files.ts';
 import { inputOf, running, secretOf } from './sample.ts';
 
-const released = '{"v":1,"profile":"postgresql","service":"db","id":"one"}';
-const created = released.replace('}', ',"defaults":3}');
 const on = { tls: 'on' };
 const input = inputOf(on);
 const blankFiles = () => new FakeFiles(new FakeClock());
@@ -35,15 +32,12 @@ const settle = async (files: FakeFiles, day: number, secrets: Seen['secrets'] = 
   return observeTls(input, seen, files);
 };
 
-it.for<readonly [string, object, string]>([
-  [released, {}, 'off'],
-  [released, on, 'on'],
-  [created, {}, 'on'],
-  [created, { tls: 'off' }, 'off'],
-  [created, { settings: { SSL: true } }, 'off'],
-])('data with the marker %s and the options %j has TLS %s', ([text, options, mode]) => {
-  const marker = parseDataMarker(text);
-  expect(marker.kind === 'ok' && tlsModeOf(inputOf(options), marker.value)).toBe(mode);
+it.for<readonly [object, string]>([
+  [{}, 'on'],
+  [{ tls: 'off' }, 'off'],
+  [{ settings: { SSL: true } }, 'off'],
+])('a server with the options %j has TLS %s', ([options, mode]) => {
+  expect(memberTlsMode(inputOf(options).options)).toBe(mode);
 });
 
 it('refuses the option beside settings for the same', () => {

@@ -68,11 +68,8 @@ it('a member whose files pg_rewind has emptied does not pass for one with its ow
   expect(publishedWith('absent')).toEqual({ memberCertificate: 'refuses' });
 });
 
-it('older data needs the option', () => {
-  expect([{}, { verify_members: true }].map((options) => demands(memberOf(3), 'demands', options))).toEqual([
-    false,
-    true,
-  ]);
+it('data of any age demands them without the option', () => {
+  expect(demands(memberOf(3), 'demands', {})).toBe(true);
 });
 
 it('the authority stays until the rules can be taken out', () => {

@@ -28,17 +28,11 @@ it('names the primary first where its replicas agree with each other', () => {
   expect(blamed('other')).toEqual(['i-2', 'i-3']);
 });
 
-it('asks nothing of the reader while a comparison is awaited, and changes no exit code of an older cluster', () => {
+it('asks nothing of the reader while a comparison is awaited', () => {
   expect(overviewIn({ hosts: { 'i-2': awaits }, facts: { roles } })).toMatchObject({
     outcome: 'degraded',
     problems: [{ instance: 'i-2', remedy: expect.stringContaining('no action is needed') }],
   });
-  expect(overviewIn({ hosts: { 'i-2': differs('f') } }).outcome).toBe('pass');
-  const older = overviewIn({ hosts: { 'i-2': awaits } });
-  expect([older.outcome, older.warnings?.[0]?.because]).toEqual([
-    'pass',
-    expect.stringContaining('outside InnoDB'),
-  ]);
 });
 
 it.each([differs('f'), awaits])(

@@ -29,12 +29,6 @@ it('replicas whose disks are stalled cannot succeed the primary', () => {
   expect(overviewIn({ hosts: { 'i-2': stalled, 'i-3': stalled } }).survives).toBe(false);
 });
 
-it('an older cluster is told of disk_failover, and stays healthy', () => {
-  const { outcome, remarks } = overviewIn({ hosts: { 'i-1': { server: { diskFailoverUnset: true } } } });
-  expect(outcome).toBe('pass');
-  expect(remarks).toContainEqual(expect.stringContaining('set disk_failover: true'));
-});
-
 it("a primary's disk shows progress only during the checkpoint before a switchover", () => {
   const shown = (running: boolean) =>
     overviewIn({

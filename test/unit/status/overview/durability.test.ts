@@ -170,38 +170,13 @@ describe('commits', () => {
   });
 });
 
-describe('a cluster of an earlier release', () => {
+describe('an asynchronous cluster', () => {
   const earlier = { durability: 'async', earlier: true } as const;
-
-  it('stays healthy when semi-sync has fallen back, and status says so', () => {
-    const hosts = { 'i-1': { durability: { commits: 'async', stalled: true } } } as const;
-    expect(overviewIn({ ...earlier, durability: 'semi-sync', hosts })).toMatchObject({
-      outcome: 'pass',
-      sentence: expect.stringContaining('could be lost (semi-sync has fallen back to async)'),
-    });
-  });
-
-  it('is warned of possible loss while the agent of its primary publishes no durability', () => {
-    const { outcome, sentence } = overviewIn({
-      ...earlier,
-      self: 'i-2',
-      hosts: { 'i-1': { durability: 'none' } },
-    });
-    expect([outcome, sentence]).toEqual(['pass', expect.stringContaining('commits could be lost')]);
-  });
-
-  it('is advised to give up fast fencing too, and nothing once somebody has chosen async', () => {
-    expect(overviewIn({ ...earlier, settings: { fencing: 'fast' } }).remarks).toEqual([
-      expect.stringContaining('set fencing: strict and durability: lossless on every host'),
-    ]);
-    expect(overviewIn({ ...earlier, settings: { durability: 'async' } }).remarks).toBeUndefined();
-  });
 
   const wants = (more = {}): forced.Forced => ({
     durability: { wanted: 'lossless', acknowledges: true, ...more },
   });
   it.each([
-    ['upgrade the agent on orders-3', { durability: 'none' }],
     ['set it on orders-3 too', {}],
     ['orders-3 will restart with the semi-sync plugins', wants({ capable: false })],
     ['orders-3 (10.0.0.3): it does not acknowledge', wants({ acknowledges: false })],

@@ -38,11 +38,11 @@ it('degrades a new cluster, with the cause and the remedy, and fails no check th
   expect(failoverVerdict('mysql', overview, 0).outcome).toBe('pass');
 });
 
-it('only warns a cluster of an earlier release, which loses the promise too', () => {
-  expect(seenBySecond(ofPrimary(broken('outside-acknowledger', { where: '10.0.0.9' })), 6)).toMatchObject({
-    outcome: 'pass',
+it('degrades a cluster of any age', () => {
+  expect(seenBySecond(ofPrimary(broken('outside-acknowledger', { where: '10.0.0.9' })), 0)).toMatchObject({
+    outcome: 'degraded',
     survives: false,
-    warnings: [{ remedy: 'on 10.0.0.9: end it' }],
+    problems: [{ remedy: 'on 10.0.0.9: end it' }],
   });
 });
 

@@ -175,7 +175,7 @@ describe('the overview of a primary with two replicas', () => {
   it('calls a cluster that is configured without failover running, not healthy', () => {
     const overview = overviewIn({ profiles: { mysql: 'mysql' } });
     expect([overview.outcome, headline(overview)]).toEqual(['pass', 'running']);
-    expect(overview.sentence).toContain('would not be survived: no Orchestrator is configured');
+    expect(overview.sentence).toContain('would not be survived: it has no automatic failover');
   });
 
   it('shows what hosts publish as text: no line and no escape of theirs reaches a terminal', async () => {

@@ -16,6 +16,7 @@ import type { MysqlOptions } from '../../options.ts';
 import { refusalToForm } from '../../premises/variables.ts';
 import { gtidsOf, originOfData, reportOf, type Seen } from '../durability.ts';
 import { declinedBy } from '../election.ts';
+import { mayWaitForTwo } from '../failover-option.ts';
 import { publishPassive } from '../passive.ts';
 
 type Input = ProfileInput<MysqlOptions>;
@@ -89,8 +90,8 @@ const durabilityOf = (input: Input, facts: Facts, seen: Seen, incarnation: strin
     released: closed?.incarnation === incarnation ? closed.epochs : [],
     cancellable: seen.dialect.name === 'mariadb',
     servesReplicasEarly: true,
-    // Orchestrator's takeover leaves the old primary one replica. A commit that waited for two would keep it from becoming read-only.
-    ...(seen.dialect.name === 'mysql' && input.options.failover === 'agents' && { mostAcks: 2 }),
+    ...(seen.dialect.name === 'mysql' &&
+      mayWaitForTwo(input, lastKnown(facts.roles)?.value) && { mostAcks: 2 }),
   };
 };
 

@@ -4,7 +4,7 @@ import { decideInSync } from '../../../../../src/failover/in-sync/decide.ts';
 import type { Durability } from '../../../../../src/failover/lossless/origin.ts';
 import type { RoleDecision, RoleInput } from '../../../../../src/failover/role/types.ts';
 import type { Elects } from '../../../../../src/model/election.ts';
-import { currentGeneration } from '../../../../../src/model/generations.ts';
+import { formedNow } from '../../../../../src/model/formed.ts';
 import type { ClaimEntry } from '../../../../../src/model/roles.ts';
 import type { Host } from '../host.ts';
 import { changeVoters } from '../voters.ts';
@@ -102,7 +102,7 @@ export class CommitWorld extends World {
       spares,
       {
         ...claim,
-        origin: { defaults: currentGeneration.database, adopted: false },
+        origin: { defaults: formedNow.database, adopted: false },
         ...(durability === 'lossless' ? { lossless: { acks: acksOf(setting) } } : {}),
       },
     );

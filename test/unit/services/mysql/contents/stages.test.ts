@@ -162,20 +162,19 @@ describe('the writable primary', () => {
 });
 
 describe('accounts that read_only does not stop', () => {
-  const rules = { isAllowed: false, isNew: false, roles: [] };
+  const rules = { isAllowed: false, roles: [] };
   const roles = [{ user: 'PUBLIC' }];
   const direct = by.server('i-2', { bypass: ["'app'@'%'"] });
 
-  it('change no outcome in an older cluster, and none count that are allowed or that super_read_only stops', () => {
+  it('count, unless they are allowed or super_read_only stops them', () => {
     expect(evaluateBypass(by.server(), { ...rules, roles })).toEqual({
-      counts: false,
+      counts: true,
       because: expect.stringMatching(/FROM `PUBLIC`$/),
       revoke: 'REVOKE READ_ONLY ADMIN ON *.* FROM `PUBLIC`',
     });
-    expect(evaluateBypass(by.server(), { ...rules, roles, isNew: true })?.counts).toBe(true);
     expect(evaluateBypass(direct, rules)?.counts).toBe(true);
     expect(evaluateBypass(direct, { ...rules, isAllowed: true })?.counts).toBe(false);
-    expect(evaluateBypass({ ...direct, superReadOnly: true }, { ...rules, isNew: true })).toBeUndefined();
+    expect(evaluateBypass({ ...direct, superReadOnly: true }, rules)).toBeUndefined();
   });
 });
 

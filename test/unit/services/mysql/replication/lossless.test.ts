@@ -268,7 +268,7 @@ describe('a cluster that begins with data', () => {
 
   it('is new if no agent has had that data', () => {
     expect(originOfData(by.server(), by.marker('i-1', { adopted: true }))).toEqual({
-      defaults: 7,
+      defaults: 8,
       adopted: true,
     });
   });

@@ -93,10 +93,10 @@ describe('before a successor is active', () => {
     expect(told(crashed(longAgo))).not.toHaveProperty('givesWay', true);
   });
 
-  it('in an older cluster it waits for an election only by the option', () => {
+  it('it waits for an election in a cluster of any age, unless the option says otherwise', () => {
     const older = lost({ roles: known(formed(5), by.now) });
-    const chosen = decideCrash(inputOf({ crash_failover: true }), older, crashed());
-    expect([kindOf(older), chosen?.kind]).toEqual(['start', 'wait']);
+    const chosen = decideCrash(inputOf({ crash_failover: false }), older, crashed());
+    expect([kindOf(older), chosen]).toEqual(['wait', undefined]);
   });
 
   it('it waits without a limit only while neither the store nor a majority answers', () => {

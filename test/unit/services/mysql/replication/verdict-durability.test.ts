@@ -59,10 +59,9 @@ describe('the check of a lossless primary', () => {
 });
 
 describe('the check of another primary', () => {
-  it('reports that semi-sync has fallen back, and keeps the exit code of an earlier cluster', () => {
+  it('reports that semi-sync has fallen back', () => {
     const fallen = (more: State) => judged({ durability: 'semi-sync', ...more }, { active: false }).line;
     expect(fallen({})).toMatch(/^degraded: semi-sync has fallen back/);
-    expect(fallen({ earlier: true })).toMatch(/^pass: semi-sync has fallen back/);
   });
 
   it('passes without replicas where commits never wait', () => {

@@ -1,0 +1,52 @@
+/** What a change-over means for this server (the change-over rule in docs/internals/protocol.md). Pure. */
+import { changeOverOf } from '../../cluster/record/change-over.ts';
+import type { ProfileInput } from '../../engine/profile/profile.ts';
+import { changeOverReport, publishComing, type Settings } from '../../failover/change-over/report.ts';
+import { wantedDurability } from '../../failover/lossless/origin.ts';
+import { waitsForTwo } from '../../failover/lossless/terms.ts';
+import type { Facts } from '../../model/facts.ts';
+import { lastKnown } from '../../model/reading.ts';
+import type { Published } from '../../model/report.ts';
+import type { RoleRecord } from '../../model/roles.ts';
+import type { Observed, ServerState } from './observed.ts';
+import type { MysqlOptions } from './options.ts';
+import { awaitsLossless, isByAgents, mayWaitForTwo } from './replication/failover-option.ts';
+import { tlsModeOf } from './tls/mode.ts';
+
+type Input = ProfileInput<MysqlOptions>;
+
+const isLossless = ({ options: { durability, fencing } }: Input, record: RoleRecord | undefined): boolean =>
+  wantedDurability({ option: durability, fencing }, record) === 'lossless';
+
+/** MySQL loads the plugins of semi-synchronous replication only at its start. An option that asks for them restarts it anyway. */
+export const lacksPlugins = (input: Input, record: RoleRecord | undefined, server: ServerState): boolean =>
+  server.lacksSemiSync === true &&
+  input.options.durability === undefined &&
+  changeOverOf(record) !== undefined &&
+  isLossless(input, record);
+
+const lacksTls = ({ options }: Input, record: RoleRecord | undefined, server: ServerState): boolean =>
+  server.networking && !server.offersTls && options.tls === undefined && tlsModeOf(options, record) !== 'off';
+
+export const publishChangeOver = (input: Input, { roles, at }: Facts, observed: Observed): Published => {
+  const record = lastKnown(roles)?.value;
+  const server = lastKnown(observed.server)?.value;
+  const settingsOf: Settings = (one) => ({
+    lossless: isLossless(input, one),
+    failover: isByAgents(input, one),
+    acknowledgements:
+      observed.dialect === 'mysql' && isLossless(input, one) && mayWaitForTwo(input, one) && waitsForTwo(one),
+    tls: tlsModeOf(input.options, one),
+  });
+  const restarts =
+    changeOverOf(record) &&
+    server &&
+    (lacksPlugins(input, record, server) || lacksTls(input, record, server));
+  return {
+    ...publishComing(record, settingsOf, input.options.maintenance_window, at.wall),
+    ...changeOverReport.write({
+      restartsToChange: restarts || undefined,
+      awaitsLossless: awaitsLossless(input, record) || undefined,
+    }),
+  };
+};
