@@ -87,7 +87,7 @@ export interface Serving {
   readonly halted?: 'stopped' | 'broken';
   /** A read-only server has lost its source or is moving to another one, as in a failover. */
   readonly interrupted?: true;
-  /** With `interrupted`: its last known lag plus the time since, s. */
+  /** With `interrupted` or `halted`: its last known lag plus the time since, s. */
   readonly staleSeconds?: number;
   /** The server has no free connection. MySQL's role is then taken from its agent's notes. */
   readonly full?: true;

@@ -1,8 +1,9 @@
 /** Where the real HAProxy leads a client, whatever the members' agents answer. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import mysql2 from 'mysql2/promise';
 import pg from 'pg';
 import { expect, it } from 'vitest';
-import { startMember, startRouter } from '../support/router/loopback.ts';
+import { type Member, startMember, startRouter } from '../support/router/loopback.ts';
 
 const pair = async (options: object = {}) => {
   const one = await startMember(1, 'primary');
@@ -70,6 +71,45 @@ it('reads from the primary only while no replica is current', async () => {
   await router.until({ replicas: 0 });
   expect(await router.reader().server).toBe(one.address);
 });
+
+it("closes a replica's readers once it stays beyond max_lag, and not for a short lag, a silent agent or a promotion", async () => {
+  const { one, two, router } = await pair({ max_lag: '5s' });
+  const others = await Promise.all([3, 4, 5, 6].map((n) => startMember(n, 'replica')));
+  const [halted, paused, silent, promoted] = others as [Member, Member, Member, Member];
+  router.list([one, two, ...others]);
+  await router.until({ replicas: 5 });
+  const readers = new Map<string, ReturnType<typeof router.reader>>();
+  while (readers.size < 5) {
+    const reader = router.reader();
+    readers.set(await reader.server, reader);
+  }
+  two.state.lagSeconds = 6;
+  Object.assign(halted.state, { isHalted: true, lagSeconds: 6 });
+  Object.assign(paused.state, { isHalted: true, lagSeconds: 4 });
+  await silent.stopAgent();
+  one.state.role = 'none';
+  promoted.state.role = 'primary';
+  await router.until({ primary: promoted.address, replicas: 0 });
+  expect(await readers.get(two.address)?.echo('not yet')).toBe('not yet');
+  await Promise.all([two, halted].map(({ address }) => readers.get(address)?.ended));
+  await sleep(3_000);
+  for (const { address } of [paused, silent, promoted])
+    expect(await readers.get(address)?.echo(address)).toBe(address);
+  expect(await router.reader().server).toBe(promoted.address);
+  await silent.startAgent();
+}, 120_000);
+
+it('closes the readers of a stale replica in a worker that a reload has replaced', async () => {
+  const { two, router } = await pair({ max_lag: '5s' });
+  const reader = router.reader();
+  const writer = router.writer();
+  await Promise.all([reader.server, writer.server]);
+  router.retire();
+  await sleep(3_000);
+  expect(await reader.echo('current')).toBe('current');
+  two.state.lagSeconds = 6;
+  expect([await reader.ended, await writer.echo('still here')]).toEqual(['closed', 'still here']);
+}, 120_000);
 
 it('tells a MySQL client why it gets no server, and the load balancer that it has none', async () => {
   const { one, two, router } = await pair({ hold: '1s', reads_on_primary: false });

@@ -1,5 +1,5 @@
 /** The routes for peers and load balancers. Without the key, they reveal no details. */
-import { maxLagSeconds } from '../../model/verdict.ts';
+import { maxLagSeconds, type Serving } from '../../model/verdict.ts';
 import { peerStatusRoute } from './peer-status.ts';
 import type { Answer, RouteRequest, Routes } from './server.ts';
 import type { OwnView } from './view-port.ts';
@@ -48,13 +48,23 @@ const lagLimit = (text: string): number | undefined => {
   return Number(match[1]) * ({ ms: 0.001, s: 1, m: 60 }[match[2] ?? 's'] ?? 1);
 };
 
+/** For a router's open connections: they may stay, their rows are known to be too old, or nobody can tell. */
+const forOpenConnections = (serving: Serving, limit: number): Answer => {
+  const { primary: isPrimary, lagSeconds, staleSeconds, halted, delayed, closed } = serving;
+  const behind = isPrimary ? 0 : (lagSeconds ?? staleSeconds ?? (halted && Number.POSITIVE_INFINITY));
+  if (closed || delayed || (behind ?? 0) > limit) return { status: 410, body: 'stale\n' };
+  return behind === undefined ? { status: 503, body: 'not replica\n' } : { status: 200, body: 'current\n' };
+};
+
 const replica = async (view: OwnView, query: URLSearchParams): Promise<Answer> => {
   const asked = query.get('lag');
   const limit = asked === null ? maxLagSeconds : lagLimit(asked);
   if (limit === undefined) return { status: 400, body: 'lag is a duration like 500ms, 10s or 2m\n' };
-  const { replica: streams, lagSeconds, staleSeconds, delayed, closed } = await view.serving();
-  if (closed) return { status: 503, body: 'not replica\n' };
-  return !delayed && ((streams ? lagSeconds : staleSeconds) ?? Number.POSITIVE_INFINITY) <= limit
+  const serving = await view.serving();
+  if (query.get('connections') === 'open') return forOpenConnections(serving, limit);
+  const { replica: streams, lagSeconds, staleSeconds, interrupted, delayed, closed } = serving;
+  const behind = streams ? lagSeconds : interrupted && staleSeconds;
+  return !closed && !delayed && (behind ?? Number.POSITIVE_INFINITY) <= limit
     ? { status: 200, body: 'replica\n' }
     : { status: 503, body: 'not replica\n' };
 };

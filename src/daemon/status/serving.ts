@@ -60,12 +60,12 @@ export class ServingCache {
     return this.#clock.now().mono - this.#primaryAt < busyMs;
   }
 
-  /** Adds `staleSeconds`. A server whose replication is interrupted reports no lag, so the last known lag is extrapolated. */
+  /** Adds `staleSeconds`. A server whose replication is interrupted or halted reports no lag, so the last known lag is extrapolated. */
   #aged(seen: Serving, mono: number): Serving {
     if (seen.lagSeconds !== undefined) this.#currentAt = mono - seen.lagSeconds * 1_000;
     // A server that was down may have other data now.
     else if (seen.primary || seen.silent === 'down') this.#currentAt = undefined;
-    return seen.interrupted && this.#currentAt !== undefined
+    return (seen.interrupted ?? seen.halted) && this.#currentAt !== undefined
       ? { ...seen, staleSeconds: (mono - this.#currentAt) / 1_000 }
       : seen;
   }

@@ -6,6 +6,7 @@ import { sandbox } from '../common/sandbox.ts';
 import { bindOf, type Input, maxMembers, upstreamOf } from './options.ts';
 import { poolerPlacesOf } from './pooler/places.ts';
 import { poolerScript } from './pooler/script.ts';
+import { readersScript } from './readers-script.ts';
 import { scriptFor } from './script.ts';
 
 export const placesOf = (input: Input) => {
@@ -118,6 +119,7 @@ frontend hold_${name}
 
 export const scriptText = (input: Input): string =>
   scriptFor(upstreamOf(input).protocol, input.options.standby !== undefined) +
+  readersScript(upstreamOf(input), input.options.max_lag) +
   (input.options.pooler ? poolerScript : '');
 
 /** HAProxy repeats it at /ready, which proves that a reload has worked. */

@@ -29,7 +29,9 @@ export const optionsSchema = z.strictObject({
   replica_port: port(6447).describe('the port that leads to the replicas'),
   health_port: port(6448).describe('HTTP: /ready and /metrics'),
   hold: duration(1_000).prefault('30s').describe('how long a new connection waits for a server'),
-  max_lag: duration(1_000).prefault('30s').describe('a replica that lags more gets no new connections'),
+  max_lag: duration(1_000)
+    .prefault('30s')
+    .describe('a replica that lags more gets no new connections, and soon loses its open ones'),
   reads_on_primary: z
     .boolean()
     .default(true)

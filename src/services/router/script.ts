@@ -1,7 +1,7 @@
 /**
  * The Lua script that HAProxy loads. It does what the configuration cannot say: members change without a reload, because an old
- * worker checks no servers; connections wait for a server; and they end only once another server is the primary, so that a slow
- * or restarting agent disconnects no client.
+ * worker checks no servers; connections wait for a server; and writers' connections end only once another server is the primary,
+ * so that a slow or restarting agent disconnects no client.
  */
 
 import type { WireProtocol } from '../../model/replicated.ts';
@@ -95,6 +95,7 @@ local function remove(address)
   server("primary", address):set_weight("0")
   server("primary", address):shut_sess()
   server("primary", address):set_maint()
+  server("replicas", address):shut_sess()
   server("replicas", address):set_maint()
   if lastPrimary == address then primary, lastPrimary = nil, nil end
   slots[address] = nil

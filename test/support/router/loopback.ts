@@ -28,13 +28,15 @@ const ports = { server_port: 6306, agent_port: 6701 };
 
 export const startMember = async (n: number, role: 'primary' | 'replica' | 'none', hasServer = true) => {
   const address = addressOf(n);
-  const state = { role, group: 'orders', admits: true, lagSeconds: 0, closed: false };
+  const state = { role, group: 'orders', admits: true, lagSeconds: 0, closed: false, isHalted: false };
   const poolers = new Poolers(systemClock());
   const view: Partial<OwnView> = {
     serving: async () => ({
       primary: state.role === 'primary',
-      replica: state.role === 'replica',
-      lagSeconds: state.lagSeconds,
+      replica: state.role === 'replica' && !state.isHalted,
+      ...(state.isHalted
+        ? { halted: 'stopped', staleSeconds: state.lagSeconds }
+        : state.role !== 'none' && { lagSeconds: state.lagSeconds }),
       ...(state.closed && { closed: true }),
       because: '',
     }),
@@ -55,7 +57,7 @@ export const startMember = async (n: number, role: 'primary' | 'replica' | 'none
   return { address, state, poolers, startAgent, stopAgent, stopServer };
 };
 
-type Member = Awaited<ReturnType<typeof startMember>>;
+export type Member = Awaited<ReturnType<typeof startMember>>;
 
 const clientOf = (host: string, port: number) => {
   const socket = connect(port, host).on('error', () => socket.destroy());
@@ -124,6 +126,8 @@ export const startRouter = async (members: readonly Member[], more: object = {})
           ),
         20_000,
       ),
+    /** As a reload does to the old worker. */
+    retire: () => void child.kill('SIGUSR1'),
     writer: () => clientOf(host, options.primary_port),
     reader: () => clientOf(host, options.replica_port),
   };

@@ -51,6 +51,15 @@ describe('the answer to load balancers', () => {
     expect(stale).toEqual([undefined, undefined, 7, undefined, 17, undefined, undefined]);
   });
 
+  it("dates a halted replica's rows too", async () => {
+    const halted: Serving = { primary: false, replica: false, halted: 'stopped', because: '' };
+    const answers: Serving[] = [{ primary: false, replica: true, lagSeconds: 2, because: '' }, halted];
+    const { cache, advance } = setUp(async () => answers.shift());
+    await cache.get();
+    advance(5_000);
+    expect((await cache.get()).staleSeconds).toBe(7);
+  });
+
   it('is no when the service fails to answer', async () => {
     const { cache } = setUp(() => Promise.reject(new Error('socket gone')));
     expect(await cache.get()).toEqual({
