@@ -9,7 +9,7 @@ import {
   postgresqlSecrets,
   postgresqlYaml,
 } from '../../../lab/cluster/cluster.ts';
-import { agent, sql, untilConverged } from '../../../lab/cluster/look.ts';
+import { sql, untilConverged } from '../../../lab/cluster/look.ts';
 import { asShop, poolerPort } from '../../../lab/cluster/pooler.ts';
 import { patiently, reconfigure } from '../../support/postgresql/cluster.ts';
 import { answersOfEach, buildClients, driversImage, programs } from '../../support/router/drivers.ts';
@@ -37,7 +37,7 @@ beforeAll(async () => {
     name: 'drivers',
     server: 'postgresql',
     size: 1,
-    yaml: yamlWith(''),
+    yaml: yamlWith(', reset: false'),
     image: await driversImage(),
   });
   await cluster.aws.world.putSecret(postgresqlSecretName, {
@@ -51,13 +51,11 @@ beforeAll(async () => {
 }, 2_400_000);
 afterAll(() => cluster?.down(), 120_000);
 
-it("without reset, clients of lib/pq run each other's statements, and status warns until a reload has set it", async () => {
+it("with reset: false, clients of lib/pq run each other's statements, until a reload has brought the default", async () => {
   expect(await answersOf('lib/pq', conninfo())).toContain('false');
-  const status = async () => (await agent(host, 'status')).stdout;
-  await expect.poll(status, patiently).toContain('set pooler.reset: true');
   const before = await poolerPid();
-  await reconfigure([host], yamlWith(', reset: true'));
-  await expect.poll(status, patiently).not.toContain('set pooler.reset: true');
+  await reconfigure([host], yamlWith(''));
+  await expect.poll(() => answersOf('lib/pq', conninfo()), patiently).not.toContain('false');
   expect(await poolerPid()).toBe(before);
 });
 

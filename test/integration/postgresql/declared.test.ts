@@ -237,7 +237,7 @@ it.for([
   },
 );
 
-it("warns of a locked user's sessions, which a pooler would lend out, until its remedy has ended them", async () => {
+it("ends a locked user's sessions, which a pooler would lend out", async () => {
   await converge({ twin: {} });
   const pooled = as('twin', 'shop', 'SELECT pg_sleep(600)');
   await expect
@@ -246,11 +246,7 @@ it("warns of a locked user's sessions, which a pooler would lend out, until its 
     })
     .toBe('twin');
   await converge({ twin: { locked: true } });
-  const said = await check();
-  expect(said).toMatch(/^pass: .*twin is locked, but still has sessions/);
-  await server.sql(/-e "(.*)"$/.exec(said)?.[1] ?? 'no remedy');
   expect(await pooled).toContain('terminating connection');
-  await expect.poll(check, { timeout: 30_000 }).not.toContain('still has sessions');
 });
 
 it('limits the connections', async () => {

@@ -1,9 +1,11 @@
 /** What clients see through the real PgBouncer and HAProxy while the primary changes. One server stands behind both members. */
+import { Socket } from 'node:net';
 import { join } from 'node:path';
 import pg from 'pg';
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { startRequests } from '../../../lab/client/requests.ts';
 import { Secret } from '../../../src/model/secret.ts';
+import type { Limits } from '../../../src/services/router/pooler/settings.ts';
 import { startPostgresql } from '../../support/postgresql/server.ts';
 import { addressOf, startMember, startRouter } from '../../support/router/loopback.ts';
 import { unpackPgbouncer } from '../../support/router/pgbouncer.ts';
@@ -26,7 +28,7 @@ afterAll(async () => {
   pgbouncer?.remove();
 });
 
-const startAll = async (more: object = {}) => {
+const startAll = async (more: object = {}, limits: readonly Limits[] = []) => {
   const one = await startMember(1, 'primary', false);
   const two = await startMember(2, 'none', false);
   // A name that the check's URL has to escape.
@@ -42,6 +44,7 @@ const startAll = async (more: object = {}) => {
   const place = await pgbouncer.start(
     router,
     ['app', 'jobs'].map((username) => ({ username, password: new Secret(username, '1', password) })),
+    limits,
   );
   const login = { ...place, user: 'app', password, database: 'postgres' };
   const connect = async (more: object = {}) => {
@@ -198,6 +201,23 @@ it("refuses a connection's options by name, and keeps the same as a setting of t
   const client = await connect();
   await client.query('SET statement_timeout = 0');
   expect((await client.query('SHOW statement_timeout')).rows).toEqual([{ statement_timeout: '9s' }]);
+});
+
+it("holds a client to its user's networks and TLS, although the server sees only the pooler", async () => {
+  const { connect } = await startAll({}, [
+    { name: 'app', allow: [`${addressOf(50)}/32`] },
+    { name: 'jobs', require_tls: true },
+  ]);
+  const from = (localAddress: string, user: string) => {
+    const socket = new Socket();
+    const open = socket.connect.bind(socket);
+    const bound = { connect: (port: number, host: string) => open({ port, host, localAddress }) };
+    return connect({ user, stream: () => Object.assign(socket, bound) });
+  };
+  await backendOf(await from(addressOf(50), 'app'));
+  await backendOf(await from('127.0.0.1', 'jobs'));
+  await expect(from(addressOf(51), 'app')).rejects.toThrow('login rejected');
+  await expect(from(addressOf(50), 'jobs')).rejects.toThrow('login rejected');
 });
 
 it('admits no wrong password or other user, and nobody to its console', async () => {

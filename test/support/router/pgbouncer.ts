@@ -8,8 +8,8 @@ import { expect, onTestFinished } from 'vitest';
 import { must } from '../../../lab/bed/run.ts';
 import { reveal } from '../../../src/host/reveal.ts';
 import type { Credential } from '../../../src/model/secret.ts';
-import { configText, usersText } from '../../../src/services/router/pooler/pgbouncer.ts';
-import { type Pooled, pooledOf } from '../../../src/services/router/pooler/settings.ts';
+import { configText, rulesText, usersText } from '../../../src/services/router/pooler/pgbouncer.ts';
+import { type Limits, type Pooled, pooledOf } from '../../../src/services/router/pooler/settings.ts';
 import { account, type startRouter } from './loopback.ts';
 
 /** The package would start a service, and bring Debian's wrappers of psql. So it is only unpacked. */
@@ -26,11 +26,16 @@ export const unpackPgbouncer = async () => {
   const version = await must(['flock', '/run/lock/hostkeel-apt', 'sh', '-ec', unpack, top], {
     timeoutMs: 600_000,
   });
-  const start = async (router: Awaited<ReturnType<typeof startRouter>>, logins: readonly Credential[]) => {
+  const start = async (
+    router: Awaited<ReturnType<typeof startRouter>>,
+    logins: readonly Credential[],
+    limits: readonly Limits[] = [],
+  ) => {
     const input = pooledOf(router.input) as Pooled;
     const places = router.places.pooler;
     writeFileSync(places.files.config, configText(input, version, places));
     writeFileSync(places.files.users, reveal(usersText(logins)));
+    writeFileSync(places.files.rules, rulesText(limits));
     const child = spawn(join(top, 'usr/sbin/pgbouncer'), [places.files.config], {
       ...account,
       env: { LD_LIBRARY_PATH: top },

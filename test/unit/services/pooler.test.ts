@@ -6,13 +6,13 @@ import { drainMs, holdMs, Poolers } from '../../../src/host/sessions/poolers.ts'
 import type { AgentConfig } from '../../../src/model/config.ts';
 import { sampleHostOf } from '../../../src/model/sample-host.ts';
 import { Secret } from '../../../src/model/secret.ts';
-import { limitEnds } from '../../../src/services/postgresql/declared/limit-ends.ts';
+import { allowedInVain } from '../../../src/services/common/declared/allow-ends.ts';
 import { optionsSchema } from '../../../src/services/router/options.ts';
 import {
+  limitsOf,
   loginsOf,
   type Pooled,
   pooledOf,
-  poolerRisks,
   tlsOf,
 } from '../../../src/services/router/pooler/settings.ts';
 import { versionAdvice } from '../../../src/services/router/pooler/version.ts';
@@ -64,14 +64,16 @@ it("has a member's main and declared users, but none that is locked or whose pas
   expect(problems).toEqual([expect.stringContaining('no key "late"'), expect.stringContaining('one line')]);
 });
 
-it.for([
-  [{}, []],
-  [{ reset: false }, []],
-  [{ reset: true, tls: 'on' }, ['set pooler.tls: require']],
-  [{ reset: true, tls: 'on', users: ['shop'] }, []],
-] as const)("with the options %j, a member's pooler advises %j", ([pooler, remedies]) => {
-  const risks = poolerRisks(onMember({ users: { app: { require_tls: true } } }, { pooler }));
-  expect(risks.map(({ remedy }) => remedy.split(',')[0])).toEqual(remedies);
+it("holds a member's users to their own limits, or else to the service's networks", () => {
+  const { secrets } = sampleHostOf(defaultConfig, ['db', 'app', 'bi']);
+  const users = { app: { require_tls: true }, bi: { allow: ['10.1.0.0/16'] } };
+  expect(limitsOf(onMember({ users }), secrets)).toEqual([
+    { name: 'app', require_tls: true },
+    { name: 'bi', allow: ['10.1.0.0/16'] },
+  ]);
+  expect(limitsOf(onMember({ allow: ['10.0.0.0/8', 'fd00::/8'] }), secrets)).toEqual([
+    { name: 'shop', allow: ['10.0.0.0/8'] },
+  ]);
 });
 
 it('requires TLS of clients on other hosts, unless the database has none', () => {
@@ -149,6 +151,6 @@ it.for([
     ...defaultConfig,
     services: { router: { profile: 'router', options } },
   } as unknown as AgentConfig;
-  const warning = limitEnds({ ...input, config }, { roles: [] }, ['10.0.0.12']);
+  const warning = allowedInVain({ ...input, config }, ['10.0.0.12']);
   expect(warning?.because.includes("allow of app ends at the members' routers") ?? false).toBe(ends);
 });

@@ -64,6 +64,9 @@ const refusalOf = (
   ];
 };
 
+const endSessions = (name: string): string =>
+  `SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = ${literal(name)} AND backend_type IN ('client backend', 'walsender')`;
+
 const userChange = (
   input: Input,
   catalog: Catalog,
@@ -89,7 +92,10 @@ const userChange = (
   const limits = limitStatements(user, role);
   const grants = catalog.dueGrants.filter((grant) => grant.user === name);
   const hasPassword = accepts(role, password);
+  // A pooler on an application's host would lend them to new logins.
+  const ending = user.locked && role?.lingers ? [endSessions(name)] : [];
   const reasons = [
+    ...ending.map(() => `${name} is locked, and still has sessions`),
     ...(hasPassword ? [] : [`${name} needs the secret's password`]),
     ...memberships,
     ...grants.slice(0, 3).map(({ database, statement }) => `in ${database}: ${statement}`),
@@ -103,6 +109,7 @@ const userChange = (
       statements: [
         ...(role ? [] : [`CREATE ROLE ${identifier(name)}`]),
         ...(role?.canLogin ? limits : []),
+        ...ending,
         ...memberships,
       ],
       ...(!hasPassword && { login: { name, password } }),

@@ -34,7 +34,7 @@ const loadRecords = `DO $$ BEGIN
 
 const rolesQuery = (names: readonly string[]): string => `
   SELECT rolname AS name, tag, rolcanlogin AS "canLogin", rolconnlimit AS "connectionLimit",
-    NOT rolcanlogin AND EXISTS (SELECT FROM pg_stat_activity WHERE usesysid = a.oid) AS lingers,
+    NOT rolcanlogin AND EXISTS (SELECT FROM pg_stat_activity WHERE usesysid = a.oid AND backend_type IN ('client backend', 'walsender')) AS lingers,
     array_remove(ARRAY[${attributes.join(', ')}], NULL) AS attributes,
     ${list(`SELECT pg_get_userbyid(roleid) AS role, g.rolname AS grantor, admin_option AS "isAdmin"
       FROM pg_auth_members LEFT JOIN pg_authid g ON g.oid = grantor WHERE member = a.oid`)} AS memberships,

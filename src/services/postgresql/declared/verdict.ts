@@ -2,11 +2,11 @@
 import type { BaseFacts } from '../../../engine/profile/profile.ts';
 import { lastKnown, type Reading } from '../../../model/reading.ts';
 import type { CheckVerdict } from '../../common/check-verdict.ts';
+import { allowedInVain } from '../../common/declared/allow-ends.ts';
 import { needsOperator, notSeen, verdictOn } from '../../common/declared/verdict.ts';
 import type { Input } from '../options.ts';
 import type { Catalog } from './catalog.ts';
 import { changesOf } from './changes.ts';
-import { limitEnds } from './limit-ends.ts';
 import { gapOf } from './limits.ts';
 import { usersOf } from './options.ts';
 import { passwordOf } from './passwords.ts';
@@ -33,9 +33,8 @@ export const verdictOf = (
     changes: changesOf(input, base, catalog),
     keyless: users.filter((user) => !passwordOf(user, lastKnown(base.secrets)?.value)),
     waiting: catalog.missingTables,
-    warning: limitEnds(
+    warning: allowedInVain(
       input,
-      catalog,
       base.peers.map(({ address }) => address),
     ),
   });

@@ -9,9 +9,9 @@ import { fingerprintOf } from '../../common/fingerprint.ts';
 import { refuse, rootFile, waitFor } from '../../common/wants.ts';
 import type { Input } from '../options.ts';
 import type { PoolerSeen, PoolerTls } from './observe.ts';
-import { configText, unitText, usersText } from './pgbouncer.ts';
+import { configText, rulesText, unitText, usersText } from './pgbouncer.ts';
 import { group, poolerPlacesOf, program } from './places.ts';
-import { loginsOf, type Pooled } from './settings.ts';
+import { limitsOf, loginsOf, type Pooled } from './settings.ts';
 
 const rule = { restart: 'free', restartBecause: 'its unit has changed' } as const;
 
@@ -81,6 +81,7 @@ const runningWants = (
   const settings = [
     ...tlsFiles(input, tls),
     secretFile(files.users, usersText(logins), "its users' passwords"),
+    lasting(files.rules, [rulesText(limitsOf(input, bundle))], 'from where and how its users may log in'),
     config,
   ];
   return [

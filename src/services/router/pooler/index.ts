@@ -7,7 +7,7 @@ import { type Input, isOutside, type RouterOptions } from '../options.ts';
 import { poolerFiles, poolerWants, removalWants } from './desired.ts';
 import { observePooler, type PoolerSeen, tryLogin } from './observe.ts';
 import { poolerPlacesOf } from './places.ts';
-import { type Pooled, pooledOf, poolerProblems, poolerRisks, secretKeysOf, tlsOf } from './settings.ts';
+import { type Pooled, pooledOf, poolerProblems, secretKeysOf, tlsOf } from './settings.ts';
 import { poolerVerdict } from './verdicts.ts';
 
 export type WithPooler = Observed & { readonly pooler?: PoolerSeen; readonly hadPooler?: boolean };
@@ -36,10 +36,6 @@ export const withPooler = (router: Profile<RouterOptions, Observed>): Profile<Ro
     ...router,
     observe,
     validate: (input) => [...router.validate(input), ...ifPooled(input, poolerProblems)],
-    advise: (input) => [
-      ...(router.advise?.(input) ?? []),
-      ...ifPooled(input, poolerRisks).map(({ because, remedy }) => `pooler: ${because}: ${remedy}`),
-    ],
     render: (input, host) => [
       ...router.render(input, host),
       ...ifPooled(input, (pooled) => poolerFiles(pooled, sampleVersion)),

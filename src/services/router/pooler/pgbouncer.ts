@@ -6,7 +6,7 @@ import { sandbox } from '../../common/sandbox.ts';
 import { bindOf, localHostOf } from '../options.ts';
 import { group, poolerPlacesOf, program } from './places.ts';
 import { lifetimeSeconds } from './script.ts';
-import { type Pooled, tlsOf } from './settings.ts';
+import { type Limits, type Pooled, tlsOf } from './settings.ts';
 
 export const preparedProblem = (version: string): string | undefined =>
   version.localeCompare('1.21', 'en', { numeric: true }) < 0
@@ -26,7 +26,8 @@ export const configText = (
     listen_port: pooler.port,
     listen_backlog: 4_096,
     unix_socket_dir: runtime,
-    auth_type: 'scram-sha-256',
+    auth_type: 'hba',
+    auth_hba_file: files.rules,
     auth_file: files.users,
     pool_mode: 'transaction',
     // As a simple query, it also drops the unnamed statement.
@@ -66,6 +67,20 @@ ${Object.entries(settings)
   .map(([name, value]) => `${name} = ${value}\n`)
   .join('')}${users && `\n[users]\n${users}`}`;
 };
+
+/** The server sees only the pooler's connection, so the pooler holds each client to its user's limits. */
+export const rulesText = (users: readonly Limits[]): string =>
+  [
+    'host all all 127.0.0.1/32 scram-sha-256',
+    ...users.flatMap(({ name, allow = ['0.0.0.0/0'], require_tls }) => {
+      const user = `all "${name.replaceAll('"', '""')}"`;
+      return [
+        ...allow.map((network) => `${require_tls ? 'hostssl' : 'host'} ${user} ${network} scram-sha-256`),
+        `host ${user} 0.0.0.0/0 reject`,
+      ];
+    }),
+    'host all all 0.0.0.0/0 scram-sha-256\n',
+  ].join('\n');
 
 /** With a verifier it could log in only to a server that has the same salt, and so not after a cutover. */
 export const usersText = (logins: readonly Credential[]): Text =>

@@ -19,6 +19,7 @@ export const poolerPlacesOf = (
     files: {
       config: `${folder}/pgbouncer.ini`,
       users: `${folder}/pgbouncer.users`,
+      rules: `${folder}/pgbouncer.hba`,
       certificate: `${folder}/pgbouncer.pem`,
       authority: `${folder}/authority.pem`,
       serverAuthority: `${folder}/server-authority.pem`,

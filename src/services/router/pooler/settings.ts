@@ -2,7 +2,6 @@
 import { isLoopback } from '../../../config/values.ts';
 import { replicatedIn } from '../../../model/replicated.ts';
 import { type Credential, type SecretBundle, secretMatches } from '../../../model/secret.ts';
-import type { Objection } from '../../../model/switchover.ts';
 import { tlsSecretKeys, tlsSettingsOf } from '../../common/tls-option.ts';
 import { usersOf } from '../../postgresql/declared/options.ts';
 import { memberTlsMode } from '../../postgresql/desired-tls.ts';
@@ -91,20 +90,22 @@ export const loginsOf = (input: Pooled, secrets: SecretBundle) => {
   };
 };
 
-/** What the options let a client do to others, or to its user's limits. */
-export const poolerRisks = (input: Pooled): readonly Objection[] => {
-  const users = poolerUsers(input).map(({ name }) => name);
-  const database = ownDatabase(input);
-  const inClear =
-    database && tlsOf(input).mode !== 'require' && !isLoopback(bindOf(input.options))
-      ? usersOf(database.options).find(({ name, require_tls }) => require_tls && users.includes(name))
-      : undefined;
-  return [
-    inClear !== undefined && {
-      because: `the option require_tls of ${inClear.name} ends at the pooler, which admits it without TLS`,
-      remedy: 'set pooler.tls: require',
-    },
-  ].filter((risk) => risk !== false);
+export interface Limits {
+  readonly name: string;
+  readonly allow?: readonly string[] | undefined;
+  readonly require_tls?: boolean | undefined;
+}
+
+/** Those of its users that the database's options limit. Only a member's pooler knows these options. */
+export const limitsOf = (input: Pooled, secrets: SecretBundle): readonly Limits[] => {
+  const options = ownDatabase(input)?.options;
+  if (options === undefined) return [];
+  // It listens on IPv4 only.
+  const ofService = options.allow?.filter((network) => !network.includes(':'));
+  return loginsOf(input, secrets).logins.flatMap(({ username: name }) => {
+    const { allow = ofService, require_tls } = usersOf(options).find((one) => one.name === name) ?? {};
+    return allow !== undefined || require_tls ? [{ name, allow, require_tls }] : [];
+  });
 };
 
 export const poolerProblems = (input: Pooled): readonly string[] => {

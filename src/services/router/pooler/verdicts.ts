@@ -4,7 +4,7 @@ import { type CheckVerdict, defineCheck, unitStateVerdict } from '../../common/c
 import type { PoolerSeen } from './observe.ts';
 import { preparedProblem } from './pgbouncer.ts';
 import { poolerPlacesOf } from './places.ts';
-import { type Pooled, poolerRisks } from './settings.ts';
+import type { Pooled } from './settings.ts';
 
 const say = defineCheck(
   'pooler',
@@ -29,11 +29,9 @@ export const poolerVerdict = (
       `${login.because}; the password and the authority must be the cluster's: journalctl -u ${poolerPlacesOf(input).unitName}`,
     );
   const version = lastKnown(seen.version)?.value;
-  const [risk] = poolerRisks(input);
-  const verdict = say(
+  return say(
     'pass',
     login ? `${login.value} logs in` : 'runs',
     (version && preparedProblem(version)) ?? `on port ${input.pooler.port}`,
   );
-  return { ...verdict, ...(risk && { warning: { kind: 'security', ...risk } }) };
 };
