@@ -89,8 +89,8 @@ variable "root_gb" {
 
 variable "routers" {
   type        = bool
-  default     = false
-  description = "Run a router on each host, behind the balancer. Without routers, the balancer sends clients to replicas for some seconds after a failover."
+  default     = null
+  description = "Run a router on each host, behind the balancer. Without it, a new cluster has routers, and running hosts stay as they are."
 }
 
 variable "pooler" {

@@ -16,7 +16,7 @@ afterAll(() => reader?.stop());
 
 it('gives the hosts the secret, ports, volume and bucket of PostgreSQL', async () => {
   expect((await changesOf(reader, 'apply -auto-approve')).errors).toEqual([]);
-  expect(await routes(reader)).toEqual({ 5432: '5432 if 8701/primary' });
+  expect(await routes(reader)).toMatchObject({ 5432: '6446 if 6448/ready' });
 
   const state = await stateOf(reader);
   const amongHosts = state('vpc_security_group_ingress_rule').filter((rule) =>
@@ -44,9 +44,7 @@ it('gives the hosts the secret, ports, volume and bucket of PostgreSQL', async (
   expect(Object.keys(JSON.parse(secret))).toEqual(['db', 'peer', 'replication', 'tls']);
 }, 600_000);
 
-it('port 5432 leads to the routers once every host has one', async () => {
-  await reader.type("echo 'routers = true' >> terraform.tfvars; terraform apply -auto-approve");
-  for (const host of await reader.groups.hosts('billing')) await reader.groups.replace(host);
+it('has routers unasked, and keeps them at the next apply', async () => {
   await reader.type('terraform apply -auto-approve');
   const primary = '6446 if 6448/ready';
   const replicas = '6447 if 6448/ready';

@@ -45,11 +45,11 @@ module "cluster" {
 
   # The router is never stored: it comes and goes with the tag by which the balancer is turned.
   files = merge(
-    var.routers ? { "/etc/hostkeel/conf.d/50-router.yaml" = "services: { router: { profile: router${local.router_options} } }\n" } : {},
+    local.routers ? { "/etc/hostkeel/conf.d/50-router.yaml" = "services: { router: { profile: router${local.router_options} } }\n" } : {},
     local.scratch_files,
     local.clone_files,
   )
-  instance_tags = var.routers ? local.router_tag : {}
+  instance_tags = local.routers ? local.router_tag : {}
   balancer_name = "${var.name}-writer"
   listeners     = local.listeners
   targets       = { for name, target in local.targets : name => target if contains(values(local.listeners), name) }

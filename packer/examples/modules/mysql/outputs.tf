@@ -5,7 +5,7 @@ output "primary" {
 
 output "replicas" {
   description = "Host name and port for clients that only read. Only with routers."
-  value       = var.routers ? "${module.cluster.address}:6447" : null
+  value       = local.routers ? "${module.cluster.address}:6447" : null
 }
 
 output "bucket" {

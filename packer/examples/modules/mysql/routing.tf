@@ -7,14 +7,17 @@ data "aws_instances" "hosts" {
 }
 
 locals {
+  # Routers hide the clients' addresses from accounts that name them, so running hosts get none unasked.
+  routers = coalesce(var.routers, var.pooler || length(data.aws_instances.hosts["all"].ids) == 0 || length(data.aws_instances.hosts["with_router"].ids) > 0)
+
   router_options = var.pooler ? ", options: { pooler: { reset: true } }" : ""
   router_tag     = { "hostkeel:router" = "true" }
   without_router = setsubtract(data.aws_instances.hosts["all"].ids, data.aws_instances.hosts["with_router"].ids)
 
   # The balancer checks only targets that have a listener. Port 6446 has it check the routers before the database's port needs them.
   listeners = merge(
-    { (local.engine.port) = var.routers && length(local.without_router) == 0 ? "primary" : "writer" },
-    var.routers ? { 6446 = "primary", 6447 = "replicas" } : {},
+    { (local.engine.port) = local.routers && length(local.without_router) == 0 ? "primary" : "writer" },
+    local.routers ? { 6446 = "primary", 6447 = "replicas" } : {},
     var.pooler ? { 6449 = "pooler" } : {},
   )
 

@@ -63,7 +63,7 @@ variable "data_iops" {
 variable "routers" {
   type        = bool
   default     = true
-  description = "Run a router on each host, behind the balancer."
+  description = "Run a router on each host, behind the balancer. With null, a new cluster has routers, and running hosts stay as they are."
 }
 
 variable "pooler" {
@@ -72,8 +72,8 @@ variable "pooler" {
   description = "For PostgreSQL with routers: run PgBouncer on each host, behind the balancer's port 6449."
 
   validation {
-    condition     = !var.pooler || (var.routers && var.engine == "postgresql")
-    error_message = "The pooler needs engine = \"postgresql\" and routers = true."
+    condition     = !var.pooler || (var.routers != false && var.engine == "postgresql")
+    error_message = "The pooler needs engine = \"postgresql\" and routers."
   }
 }
 
