@@ -160,7 +160,6 @@ const subscription = (): Fault => {
   let publisher: Publisher | undefined;
   return {
     name: 'a subscription',
-    breaks: 'subscriptions-without-wait',
     async begin(cluster) {
       publisher ??= await addPublisher(cluster);
       const { subscribe, unsubscribe, feed } = publisher;

@@ -90,7 +90,8 @@ step(
 
 let missing = 0;
 
-step('a subscription with its defaults withdraws the promise, and the verdict admits the loss', async () => {
+step('a subscription that is waived loses rows, and the verdict admits the loss', async () => {
+  await reconfigure(cluster.hosts, yamlWith('waive: [subscriptions-without-wait]'));
   const roles = await rolesOf(cluster.hosts);
   const [primary, replica] = roles;
   publisher = await addPublisher(cluster);
@@ -105,12 +106,14 @@ step('a subscription with its defaults withdraws the promise, and the verdict ad
     broken: [{ name: 'subscriptions-without-wait' }],
   });
   console.log(`${missing} rows are missing\n${await succeeds(replica, 'failovers')}`);
-  await untilAnswered(replica, ['status'], 1, '2 of 2 replicas stream');
+  await untilAnswered(replica, ['status'], 0, '2 of 2 replicas stream');
 });
 
-step('after the remedy, a failover loses none of its rows', async () => {
+step('without the waiver, the agent makes it wait, and a failover loses none of its rows', async () => {
   const primary = await primaryHostOf(cluster.hosts);
-  await typeRemedy((await untilBroken(primary, 'subscriptions-without-wait')).remedy, primary, cluster.hosts);
+  await reconfigure(cluster.hosts, yamlWith());
+  await untilAnswered(primary, ['events'], 0, 'now wait for a replica (feed in shop)');
+  await untilMended(primary, 'subscriptions-without-wait');
   const roles = await rolesOf(cluster.hosts);
   expect(await failOver(roles)).toBe(missing);
   await expect.poll(() => lastVerdictOn(roles[1]), patiently).toMatchObject({ kind: 'nothing-lost' });

@@ -5,6 +5,7 @@ import type { CallContext } from '../../../model/call.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { BrokenPremise } from '../../../model/premise.ts';
 import type { ServerWatch } from '../../../model/server-watch.ts';
+import type { DesiredStage } from '../../../model/want.ts';
 import { earlierIn, within } from '../observe.ts';
 import { settingsAdvice, type Waiving } from './option.ts';
 import { type Findings, type Part, premisesStages, publishPremises } from './state.ts';
@@ -30,6 +31,8 @@ export interface PremiseWatch<Options, Observed, Answers> {
     input: ProfileInput<Options>,
     observed: Observed,
   ) => Omit<ServerWatch, 'name'> | undefined;
+  /** The stages that end what the agent can end by itself. Pure. */
+  readonly mend?: (input: ProfileInput<Options>, facts: Facts, answers: Answers) => readonly DesiredStage[];
   /** The premises that the option `settings` breaks. Pure. */
   readonly configured: (options: Options) => readonly BrokenPremise[];
   readonly isComparable: boolean;
@@ -87,6 +90,7 @@ export const withPremises = <Options extends Waiving, Observed extends object, A
     desired: (input, facts, observed) => [
       ...profile.desired(input, facts, observed),
       ...premisesStages(input, facts),
+      ...((observed.premises && watch.mend?.(input, facts, observed.premises)) ?? []),
     ],
   };
 };

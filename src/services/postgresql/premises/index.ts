@@ -10,6 +10,7 @@ import { socketOf } from '../places.ts';
 import { hastySubscriptions, loweredCommits, outsideStandbys, unloggedTables } from './findings.ts';
 import { type Answers, briefQuestions, readPremises } from './observe.ts';
 import { brokenByHiding, brokenBySettings } from './settings.ts';
+import { subscriptionStages } from './subscriptions.ts';
 
 export const postgresqlPremises: PremiseWatch<
   PostgresqlOptions,
@@ -42,6 +43,7 @@ export const postgresqlPremises: PremiseWatch<
     serverOf(observed)?.readOnly === false
       ? { target: { socket: socketOf(input), database: 'postgres' }, queries: briefQuestions }
       : undefined,
+  mend: subscriptionStages,
   configured: brokenBySettings,
   isComparable: false,
 };

@@ -35,6 +35,9 @@ export interface Answers extends Catalog {
 
 const waits = "'^(on|true|yes|1|remote_apply)$'";
 
+/** For a row of pg_subscription. */
+export const isHasty = `subenabled AND subsynccommit !~* ${waits}`;
+
 const catalogQuery = `SELECT json_build_object(
   'standbys', ARRAY(SELECT json_build_object('name', application_name, 'role', usename, 'address', host(client_addr))
     FROM pg_stat_replication WHERE sync_priority > 0 ORDER BY application_name, client_addr, usename),
@@ -43,7 +46,7 @@ const catalogQuery = `SELECT json_build_object(
       unnest(setconfig) AS line
     WHERE split_part(line, '=', 1) = 'synchronous_commit' AND split_part(line, '=', 2) !~* ${waits} ORDER BY rolname, datname),
   'subscriptions', ARRAY(SELECT json_build_object('name', subname, 'database', datname)
-    FROM pg_subscription JOIN pg_database d ON d.oid = subdbid WHERE subenabled AND subsynccommit !~* ${waits} ORDER BY datname, subname),
+    FROM pg_subscription JOIN pg_database d ON d.oid = subdbid WHERE ${isHasty} ORDER BY datname, subname),
   'hiding', ARRAY(SELECT name FROM pg_settings WHERE name IN ('${[...hidingSettings.keys()].join("', '")}') AND setting = 'on'),
   'databases', ARRAY(SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2 AND NOT datistemplate ORDER BY 1)) AS found`;
 
