@@ -15,6 +15,8 @@ export interface DatabaseFacts {
   readonly hadTls: boolean;
   /** The servers' settings suit the machine. */
   readonly isTuned: boolean;
+  /** The URLs of its dependents ask for TLS. Not every driver takes the parameters for that. */
+  readonly urlsAskForTls: boolean;
   /** The servers count what each statement costs. */
   readonly countsStatements: boolean;
   /** It never ran without the backups' defaults: its schedule need not wait, and an empty repository that it begins keeps 14 days. */
@@ -29,6 +31,7 @@ export const databaseFactsOf = (stored = 0): DatabaseFacts => ({
   waitedForTwo: stored >= 5,
   hadTls: stored >= 3,
   isTuned: stored >= 6,
+  urlsAskForTls: stored >= 8,
   countsStatements: stored >= 7,
   hadBackupDefaults: stored >= 8,
   reservesConnections: stored >= 7,

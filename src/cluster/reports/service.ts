@@ -23,6 +23,7 @@ export const serviceReport = declareReport('Any service', {
   ),
   keysPending: field.flag('it does not use the present values of the secret yet, so a rotation waits'),
   pendingLogins: field.list('the declared users that cannot log in yet; dependent services wait for them'),
+  urlsAskForTls: field.flag('the URLs that it offers to dependent services ask for TLS by default'),
   userKeys: field.list("the keys of the secret that hold the logins of MySQL's declared users"),
   passwordKeys: field.list("the keys of the secret that hold the passwords of PostgreSQL's declared users"),
 });

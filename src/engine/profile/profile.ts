@@ -44,8 +44,11 @@ export type { ServicePorts };
 /** What a service hands to those that depend on it, such as the URL of its database. Pure. */
 export interface Offer {
   readonly service: string;
-  /** Variables for their environment; undefined while the secret lacks a key that they need. */
-  readonly environment: (secrets: SecretBundle | undefined) => { readonly [name: string]: Text } | undefined;
+  /** Variables for their environment; undefined while the secret lacks a key that they need. `urlsAskForTls`: as it publishes that. */
+  readonly environment: (
+    secrets: SecretBundle | undefined,
+    urlsAskForTls?: boolean,
+  ) => { readonly [name: string]: Text } | undefined;
 }
 
 export interface ProfileInput<Options> {

@@ -9,7 +9,7 @@ import { check, observe } from './observe.ts';
 import { loadedTrees } from './observe-tasks.ts';
 import type { Observed } from './observed.ts';
 import { type Options, optionsSchema } from './options.ts';
-import { foldersOf, placed, secretKeysOf, unitIn } from './places.ts';
+import { foldersOf, offered, placed, secretKeysOf, unitIn } from './places.ts';
 import { templating } from './prepare.ts';
 import { advise, validate } from './validate.ts';
 import { warnings } from './warnings.ts';
@@ -27,7 +27,7 @@ export const describedProfile: Profile<Options, Observed> = {
     ...unitFilesOf(placed(input), secrets),
   ],
   observe: (input, ...rest) => observe(placed(input), ...rest),
-  desired: (input, ...rest) => desired(placed(input), ...rest),
+  desired: (input, facts, seen) => desired(offered(placed(input), facts.published), facts, seen),
   loaded: (input) => loadedTrees(placed(input)),
   publish: () => ({}),
   check: (input, base, ports, ctx) => check(placed(input), base, ports, ctx),

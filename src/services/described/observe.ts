@@ -13,7 +13,7 @@ import { type Checked, readinessChecks, runChecks } from './checks/index.ts';
 import { observeTasks } from './observe-tasks.ts';
 import type { Observed } from './observed.ts';
 import type { Options } from './options.ts';
-import { environmentOf, type Input, runsAs, unitIn } from './places.ts';
+import { environmentOf, type Input, offered, runsAs, unitIn } from './places.ts';
 
 const top = '/sys/fs/cgroup';
 const controls = [
@@ -56,10 +56,10 @@ const limitsWarning = async (
   };
 };
 
-const checked = (input: Input, { secrets }: BaseFacts): Omit<Checked, 'checks'> => ({
+const checked = (input: Input, { secrets, publishedBefore }: BaseFacts): Omit<Checked, 'checks'> => ({
   service: input.service,
   config: input.config,
-  environment: environmentOf(input, lastKnown(secrets)?.value),
+  environment: environmentOf(offered(input, publishedBefore), lastKnown(secrets)?.value),
   ...runsAs(input),
 });
 

@@ -1,8 +1,10 @@
 /** Where a described service has its files, who owns them, and which secrets it uses. Pure. */
+import { serviceReport } from '../../cluster/reports/service.ts';
 import { leavesOf } from '../../config/path.ts';
 import { type Folders, secretKeysIn, secretText, withFolders } from '../../config/secret-text.ts';
 import type { ProfileInput } from '../../engine/profile/profile.ts';
 import { onceEach } from '../../lib/once-each.ts';
+import type { Facts } from '../../model/facts.ts';
 import type { Json } from '../../model/json.ts';
 import { unitNameOf } from '../../model/program.ts';
 import type { SecretBundle, Text } from '../../model/secret.ts';
@@ -25,6 +27,15 @@ const inAll = (value: unknown, change: (text: string) => string): unknown => {
 export const placed = onceEach((input: Input): Input => {
   const folders = foldersOf(input);
   return { ...input, options: inAll(input.options, (text) => withFolders(text, folders)) as Options };
+});
+
+/** The input with the offers that follow from what its dependencies have published. */
+export const offered = (input: Input, published: Facts['published']): Input => ({
+  ...input,
+  offers: (input.offers ?? []).map(({ service, environment }) => ({
+    service,
+    environment: (secrets) => environment(secrets, serviceReport.own({ published }, service).urlsAskForTls),
+  })),
 });
 
 /** The path of an entry of `files`. */

@@ -22,7 +22,7 @@ import { candidateFile } from './desired-files.ts';
 import { noClusterPath } from './desired-software.ts';
 import { stopDropInOf } from './desired-stop.ts';
 import { postgresExporter } from './exporter.ts';
-import { urlOf, urlQueryOf, usableLogin } from './login.ts';
+import { publishUrlTls, urlOf, urlQueryOf, usableLogin } from './login.ts';
 import { observe } from './observe.ts';
 import type { Observed } from './observed.ts';
 import { inapplicable, optionsSchema, type PostgresqlOptions, secretKeyOf, validate } from './options.ts';
@@ -60,19 +60,22 @@ const server: Profile<PostgresqlOptions, Observed> = {
   sqlAccess,
   observe,
   desired,
-  publish: (_, { disk, login }) => ({
-    ...singleServerReport.write({ version: lastKnown(disk)?.value.major ?? null }),
-    ...serviceReport.write({ dataId: login?.dataId ?? null }),
+  publish: (_, observed) => ({
+    ...singleServerReport.write({ version: lastKnown(observed.disk)?.value.major ?? null }),
+    ...serviceReport.write({ dataId: observed.login?.dataId ?? null }),
+    ...publishUrlTls(observed),
   }),
   check: (input, base, ports, ctx) =>
     timed(input.service, async () => [
       ...verdicts(input, base, await observe(input, base, ports, ctx)),
       await checkDisk(ports.files, placesOf(input).data),
     ]),
-  offer: (input) => (secrets) => {
+  offer: (input) => (secrets, asksForTls) => {
     const login = usableLogin(input, secrets);
     return (
-      login && { [input.options.url_variable]: [...urlOf(login, input.options.port), ...urlQueryOf(input)] }
+      login && {
+        [input.options.url_variable]: [...urlOf(login, input.options.port), ...urlQueryOf(input, asksForTls)],
+      }
     );
   },
   authority: (input) => `${placesOf(input).settings}/authority.pem`,

@@ -1,7 +1,11 @@
 /** The application's login, from the options and the secret, and its URL. Pure. */
+import { serviceReport } from '../../cluster/reports/service.ts';
+import { databaseFactsOf } from '../../model/formed.ts';
+import type { Published } from '../../model/report.ts';
 import { encodeAll, type Secret, type SecretBundle, secretMatches, type Text } from '../../model/secret.ts';
-import { tlsSettingsOf } from '../common/tls-option.ts';
-import { sslModeOf } from './desired-tls.ts';
+import { urlQuery } from '../common/url-tls.ts';
+import { memberTlsMode, sslModeOf } from './desired-tls.ts';
+import { defaultsOf, type Observed } from './observed.ts';
 import { databaseOf, type Input, secretKeyOf, userProblem } from './options.ts';
 import { placesOf } from './places.ts';
 
@@ -48,8 +52,13 @@ export const urlOf = (
   ...encodeAll([database], 'url'),
 ];
 
-/** The end of the URL. Only `require` has one, because not every driver knows these parameters. */
-export const urlQueryOf = (input: Input): Text =>
-  tlsSettingsOf(input.options.tls).mode === 'require'
-    ? [`?sslmode=${sslModeOf(input)}&sslrootcert=`, ...encodeAll([placesOf(input).authority], 'url')]
-    : [];
+/** The end of the URL. `byDefault`: the data was created with URLs that ask for TLS. */
+export const urlQueryOf = (input: Input, byDefault = false): Text => {
+  const { url_tls } = input.options;
+  const mode = memberTlsMode(input.options);
+  const asks = mode !== 'off' && (url_tls ?? (byDefault || mode === 'require')) !== false;
+  return urlQuery(url_tls, asks, `sslmode=${sslModeOf(input)}&sslrootcert=`, placesOf(input).authority);
+};
+
+export const publishUrlTls = (observed: Observed): Published =>
+  serviceReport.write({ urlsAskForTls: databaseFactsOf(defaultsOf(observed)).urlsAskForTls || undefined });

@@ -18,6 +18,7 @@ import { windowOption } from '../common/replication/maintenance-option.ts';
 import { statisticsOption } from '../common/statistics.ts';
 import { tlsOption, tlsSettingsOf } from '../common/tls-option.ts';
 import { tuningOption } from '../common/tuning.ts';
+import { urlTlsOption } from '../common/url-tls.ts';
 import { backupSchema } from './backup/options.ts';
 import { cloneSchema } from './clone/options.ts';
 import { declaredOptions } from './declared/options.ts';
@@ -49,6 +50,7 @@ export const optionsSchema = z.strictObject({
     .regex(/^[A-Za-z_]\w*$/, 'the name of an environment variable')
     .default('DATABASE_URL')
     .describe('the variable in which dependents get the URL'),
+  url_tls: urlTlsOption,
   port: port(5432).describe('the port for clients'),
   listen: z
     .array(z.union([z.literal('*'), z.ipv4(), z.ipv6()], 'an IP address, or "*" for all'))

@@ -16,7 +16,7 @@ const second = '2 Pa55w0rd\n#?';
 /** Logs in again and again, and notes each start and each answer. */
 const application = String.raw`$| = 1;
 @ENV{qw(PGUSER PGPASSWORD PGHOST PGPORT PGDATABASE)} =
-  map { s/%(..)/chr hex $1/ger } $ENV{DATABASE_URL} =~ m{^postgresql://(.*):(.*)@(.*):(.*)/(.*)$};
+  map { s/%(..)/chr hex $1/ger } $ENV{DATABASE_URL} =~ m{^postgresql://(.*):(.*)@(.*):(.*)/([^?]*)};
 sub note { open my $f, '>>', '/tmp/tries'; print $f "@_\n" }
 note 'start';
 while (1) {

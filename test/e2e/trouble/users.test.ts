@@ -92,7 +92,7 @@ describe('a declared user', () => {
     for (const host of hosts)
       await expect
         .poll(() => host.readFile(urlFile), patiently)
-        .toBe('mysql://shop:S3cret-shop@127.0.0.1:6446/shop');
+        .toMatch(/^mysql:\/\/shop:S3cret-shop@127.0.0.1:6446\/shop\?ssl-mode=VERIFY_CA&ssl-ca=/);
     expect(await admitting(await urlOn(primary))).toBe(3);
     await sql(primary, 'CREATE USER shop@localhost ACCOUNT LOCK');
     await untilAnswered(primary, ['status'], 0, 'DROP USER `shop`@`localhost`');

@@ -3,6 +3,7 @@ import { X509Certificate } from 'node:crypto';
 import { chownSync, globSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
+import pg from 'pg';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { run } from '../../../lab/bed/run.ts';
 import { portOf } from '../../support/contract/serve.ts';
@@ -71,7 +72,12 @@ it('is offered, renewed, required, given other authorities and turned off, in on
   const until = (ask: () => Promise<string> | string, answer: RegExp) =>
     vi.waitFor(async () => expect(await ask(), said()).toMatch(answer), { timeout: 200_000, interval: 500 });
   await until(said, /ready to accept/);
-  await until(url, /\/db$/);
+  await until(url, /\/db\?sslmode=verify-full&/);
+  const client = new pg.Client(url());
+  await client.connect();
+  const { rows } = await client.query('SELECT ssl FROM pg_stat_ssl WHERE pid = pg_backend_pid()');
+  await client.end();
+  expect([rows, await psql(url())]).toEqual([[{ ssl: true }], 't']);
   expect(await agent('sql', '-e', 'SELECT user, current_database()', '--', '-At').ended).toMatchObject({
     code: 0,
     stdout: 'postgres|db\n',
@@ -89,8 +95,6 @@ it('is offered, renewed, required, given other authorities and turned off, in on
 
   const next = '5f0c1e9a7b3d48c2a6e41d8f903b7c25';
   change({ mode: 'require', names: ['db.example'] }, { 'tls-other': next });
-  await until(url, /sslmode=verify-full/);
-  expect(await psql(url())).toBe('t');
   await until(() => verified(first, 'db.example'), /^t$/);
   await until(plainly, /no pg_hba.conf entry .* no encryption/);
   await until(authority, /END CERTIFICATE.*END CERTIFICATE/s);

@@ -18,7 +18,7 @@ import { changeStages } from './desired.ts';
 import { readCatalog } from './observe.ts';
 import { usersOf } from './options.ts';
 import { hasPasswords, passwordsOf } from './passwords.ts';
-import { pendingLogins, urlAdvice, urlsOf } from './urls.ts';
+import { pendingLogins, urlAdvice, urlsAskForTls, urlsOf } from './urls.ts';
 import { declaredProblems } from './validate.ts';
 import { declaredVerdict } from './verdict.ts';
 import { versionsOf } from './versions.ts';
@@ -37,7 +37,8 @@ const catalogIn = ({ catalog }: Seen): Catalog | undefined =>
   catalog?.kind === 'known' ? catalog.value : undefined;
 
 /** A rotation waits for `keysPending`, and dependents for `pendingLogins`. */
-const publish = (input: Input, catalog: Catalog | undefined, facts: Facts): Published => {
+const publish = (input: Input, seen: Seen, facts: Facts): Published => {
+  const catalog = catalogIn(seen);
   const bundle = lastKnown(facts.secrets)?.value;
   const isApplied = usersOf(input.options).every((user) => {
     const passwords = passwordsOf(user, bundle);
@@ -52,6 +53,7 @@ const publish = (input: Input, catalog: Catalog | undefined, facts: Facts): Publ
     ...serviceReport.write({
       userKeys: keysOf(input),
       pendingLogins: pendingLogins(input, bundle, catalog),
+      urlsAskForTls: urlsAskForTls(input, facts, seen) || undefined,
       keysPending: !isApplied || undefined,
     }),
   };
@@ -88,7 +90,7 @@ export const withDeclared = (server: Profile<MysqlOptions, Observed>): Mysql => 
       ];
     },
     publish: (input, seen, facts) => ({
-      ...(declares(input) && publish(input, catalogIn(seen), facts)),
+      ...(declares(input) && publish(input, seen, facts)),
       // Last, because a delayed replica says that no rotation has to wait for it.
       ...server.publish(input, seen, facts),
     }),

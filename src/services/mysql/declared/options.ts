@@ -1,6 +1,7 @@
 /** The options `databases` and `users`, with their defaults. Pure. */
 import * as z from 'zod';
 import { declarations, privilegesIn, userSchema } from '../../common/declared/options.ts';
+import { urlTlsOption } from '../../common/url-tls.ts';
 import { type Scope, scopeOf } from './privileges.ts';
 
 const word = (example: string) =>
@@ -13,7 +14,7 @@ const database = z.strictObject({
     .describe("the default of new tables; absent: the character set's"),
 });
 
-export const declaredOptions = declarations(database, userSchema);
+export const declaredOptions = { ...declarations(database, userSchema), url_tls: urlTlsOption };
 
 export type DeclaredOptions = z.output<z.ZodObject<typeof declaredOptions>>;
 

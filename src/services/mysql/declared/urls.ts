@@ -1,9 +1,16 @@
 /** The URLs that dependent services get, and whether they work yet. Pure. */
 import type { Offer, ProfileInput } from '../../../engine/profile/profile.ts';
+import { originOf } from '../../../failover/lossless/origin.ts';
+import type { Facts } from '../../../model/facts.ts';
+import { databaseFactsOf } from '../../../model/formed.ts';
+import { lastKnown } from '../../../model/reading.ts';
 import { docPage } from '../../../model/remedies.ts';
 import { encodeAll, type SecretBundle, type Text } from '../../../model/secret.ts';
+import { tlsPaths } from '../../../tls/member-paths.ts';
 import { dnsNameOf } from '../../common/replication/route53.ts';
+import { urlQuery } from '../../common/url-tls.ts';
 import { localAddress, routerAddress } from '../../router/address.ts';
+import type { Observed } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
 import { type Catalog, storedName } from './catalog.ts';
 import { accountsOf } from './changes.ts';
@@ -23,15 +30,29 @@ export const urlsOf = (input: Input): Offer['environment'] => {
   const users = offered(input);
   const address = primaryAddress(input) ?? localAddress(input.options.bind, input.options.port);
   const escaped = (...text: Text): Text => encodeAll(text, 'url');
-  return (secrets) => {
+  return (secrets, asksForTls = false) => {
+    const query = urlQuery(
+      input.options.url_tls,
+      asksForTls,
+      'ssl-mode=VERIFY_CA&ssl-ca=',
+      tlsPaths.authority,
+    );
     const urls = users.flatMap((user) => {
       const [password] = passwordsOf(user, secrets) ?? [];
       if (password === undefined) return [];
       const login = [...escaped(user.name), ':', ...escaped(password)];
-      return [[user.url_variable, ['mysql://', ...login, `@${address}/`, ...escaped(user.database ?? '')]]];
+      const url = ['mysql://', ...login, `@${address}/`, ...escaped(user.database ?? ''), ...query];
+      return [[user.url_variable, url]];
     });
     return urls.length === users.length ? Object.fromEntries(urls) : undefined;
   };
+};
+
+/** Only while the members verify each other, for then every server offers TLS. */
+export const urlsAskForTls = ({ options }: Input, { roles }: Facts, { server, tls }: Observed): boolean => {
+  const origin = originOf(lastKnown(roles)?.value) ?? lastKnown(server)?.value.origin;
+  const isWanted = options.url_tls ?? databaseFactsOf(origin?.defaults).urlsAskForTls;
+  return isWanted === true && (tls?.written.verifies ?? 'none') !== 'none';
 };
 
 /** The users whose URL this host's server is not known to accept. */

@@ -12,6 +12,7 @@ import { missingKeyStages } from '../../common/declared/stages.ts';
 import { attempt, earlierIn, withinAfterStartup } from '../../common/observe.ts';
 import { openingNote } from '../../common/replication/notes.ts';
 import { isClosed, serverOf } from '../cluster/reports.ts';
+import { publishUrlTls } from '../login.ts';
 import type { Observed } from '../observed.ts';
 import type { Input, PostgresqlOptions } from '../options.ts';
 import { accepts, type Catalog, named } from './catalog.ts';
@@ -81,7 +82,7 @@ export const withDeclared = <Own extends Observed>(
     ...missingKeyStages(input.service, usersOf(input.options), facts),
   ],
   publish: (input, seen, facts) => {
-    const own = server.publish(input, seen, facts);
+    const own = { ...server.publish(input, seen, facts), ...publishUrlTls(seen) };
     return seen.catalog ? publish(input, seen.catalog, facts, own) : own;
   },
   check: async (input, base, ports, ctx, seen) => {

@@ -18,13 +18,14 @@ const loginOf = (user: User, secrets: SecretBundle | undefined): Login | undefin
 
 export const urlsOf = (input: Input): Offer['environment'] => {
   const address = routerAddress(input.config);
-  return (secrets) => {
+  return (secrets, asksForTls) => {
+    const query = urlQueryOf(input, asksForTls);
     const logins = [
       [input.options.url_variable, usableLogin(input, secrets)] as const,
       ...offered(input).map((user) => [user.url_variable, loginOf(user, secrets)] as const),
     ];
     const urls = logins.flatMap(([variable, login]) =>
-      login ? [[variable, [...urlOf(login, input.options.port, address), ...urlQueryOf(input)]]] : [],
+      login ? [[variable, [...urlOf(login, input.options.port, address), ...query]]] : [],
     );
     return urls.length === logins.length ? Object.fromEntries(urls) : undefined;
   };

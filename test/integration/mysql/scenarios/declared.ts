@@ -104,6 +104,18 @@ export const describeDeclared = (name: 'MariaDB' | 'MySQL', programs: () => Prom
     });
     afterAll(() => lab.stop());
 
+    it('gives a URL that asks for TLS', async () => {
+      expect(await publishedBy(primary)).toMatchObject({ urlsAskForTls: true });
+      const offer = binder(mysqlProfile).offer('mysql', primary.config);
+      const { searchParams } = new URL(
+        reveal(offer?.environment(lab.world.secret, true)?.['DATABASE_URL'] ?? []),
+      );
+      const ca = readFileSync(primary.tls.real(searchParams.get('ssl-ca') ?? ''), 'utf8');
+      expect(await client({ ...at(primary, 'shop', password), ssl: { ca, rejectUnauthorized: true } })).toBe(
+        'ok',
+      );
+    });
+
     it('gives a URL that works, for its database and no similar one', async () => {
       const offer = binder(mysqlProfile).offer('mysql', primary.config);
       const uri = reveal(offer?.environment(lab.world.secret)?.['DATABASE_URL'] ?? []);

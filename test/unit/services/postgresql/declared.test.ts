@@ -28,6 +28,19 @@ it('refuses users on a single server', async () => {
   await expect(load({ users: { app: {} } })).rejects.toThrow('replication: true');
 });
 
+it.for([
+  [{}, true, /\/db\?sslmode=verify-full&sslrootcert=.*authority.pem$/],
+  [{}, false, /\/db$/],
+  [{ url_tls: true }, false, /sslmode=verify-full/],
+  [{ tls: 'require' }, false, /sslmode=verify-full/],
+  [{ url_tls: false }, true, /\/db$/],
+  [{ url_tls: true, tls: 'off' }, true, /\/db$/],
+  [{ url_tls: 'sslmode=require' }, true, /\/db\?sslmode=require$/],
+] as const)('with %j, and data that asks for TLS: %s, offers a URL like %s', ([options, isNew, url]) => {
+  const urls = urlsOf(inputOf(options))(secretOf({ db: 'pw' }).value, isNew);
+  expect(reveal(urls?.['DATABASE_URL'] ?? [])).toMatch(url);
+});
+
 it("leads dependents through the members' router", () => {
   const input = inputOf({ users: { app: { database: 'db', secret_key: 'db', url_variable: 'APP_URL' } } });
   const router = { profile: 'router', options: {}, dependsOn: [], stage: { timeoutMs: 1, required: true } };
