@@ -47,6 +47,9 @@ export class ProviderError extends OperatorError {
   }
 }
 
+/** A server has answered, and has no TLS or a certificate that cannot be verified. It was sent no password. */
+export class UnverifiedServer extends ProviderError {}
+
 /** For a command that has no meaning on a host without a cluster. */
 export const withoutCluster = (command: string): OperatorError =>
   new OperatorError(

@@ -130,6 +130,9 @@ const wayBackLines = ({ wayBack, givenUp }: CutoverReport): readonly string[] =>
   return [
     "To replicate back, run on the former source, with the password of the secret's key source:",
     ...wayBack.statements.map((statement) => `  ${statement};`),
+    ...(wayBack.statements.some((statement) => statement.includes("'AUTHORITY'"))
+      ? ['AUTHORITY is the path of a file there with the output of agent authority.']
+      : []),
     `On RDS, set replicate-wild-ignore-table to ${ignoredTables.join()} instead, and run (${docPage('mysql/source')}):`,
     ...wayBack.rds.map((statement) => `  ${statement};`),
   ];

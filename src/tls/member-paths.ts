@@ -10,6 +10,8 @@ export const tlsPaths = {
   server: `${folder}/server.pem`,
   /** The authorities, and the chain's intermediates: MySQL checks its own certificate by this file alone. */
   serverAuthority: `${folder}/server-ca.pem`,
+  /** The authorities by which a standby verifies its source, unless an option names a file. */
+  source: `${folder}/source-ca.pem`,
   /** One word: how this host's clients verify the servers. */
   verify: `${folder}/verify`,
 } as const;

@@ -49,7 +49,7 @@ const mariadb: Source = {
   name: 'mariadb',
   title: 'MariaDB',
   lay: async () => {
-    const options = `options: { source: { hosts: [${sourceAddress}] }, settings: { innodb_buffer_pool_size: 256M } }`;
+    const options = `options: { source: { hosts: [${sourceAddress}], authority: none }, settings: { innodb_buffer_pool_size: 256M } }`;
     const yaml = withoutOrchestrator(agentYaml);
     const cluster = await layCluster({ name: 'move', memoryMb, yaml });
     await cluster.aws.world.putSecret(secretName, { ...secrets, source: sourceLogin });
@@ -91,7 +91,7 @@ const postgresql: Source = {
   name: 'postgresql',
   title: 'PostgreSQL',
   lay: async () => {
-    const yaml = `${postgresqlYaml}      source: { hosts: [${sourceAddress}] }
+    const yaml = `${postgresqlYaml}      source: { hosts: [${sourceAddress}], authority: none }
       settings: { wal_level: logical }
       users: { client: {}, ${account.user}: {} }
 `;

@@ -1,5 +1,5 @@
 /** Turns a failed connection or statement into a ProviderError, without revealing any secret in the statement. */
-import { ProviderError, type ProviderFault } from '../../model/errors.ts';
+import { ProviderError, type ProviderFault, UnverifiedServer } from '../../model/errors.ts';
 import { describeText, hasSecret, type Text } from '../../model/secret.ts';
 import type { SqlEndpoint } from './port.ts';
 
@@ -81,7 +81,7 @@ export const connectError = (endpoint: SqlEndpoint, error: unknown): ProviderErr
   const cause = causeOf(error);
   const fault = faultOf(cause, false);
   const isTls = ['HANDSHAKE_SSL_ERROR', 'HANDSHAKE_NO_SSL_SUPPORT'].includes(cause.code);
-  return new ProviderError(
+  return new (isTls ? UnverifiedServer : ProviderError)(
     fault,
     `cannot log in as ${nameOf(endpoint)}: ${label(cause)}: ${cause.message}`,
     isTls ? 'look at the certificate of that server: agent check, on its host' : (remedies[fault] ?? ''),

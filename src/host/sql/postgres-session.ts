@@ -1,7 +1,7 @@
 /** A connection to PostgreSQL that stays open, for locks and snapshots. */
 import type { Client, ClientConfig } from 'pg';
 import { messageOf } from '../../lib/message.ts';
-import { ProviderError } from '../../model/errors.ts';
+import { ProviderError, UnverifiedServer } from '../../model/errors.ts';
 import { Secret, type Text, withoutSecrets } from '../../model/secret.ts';
 import { reveal } from '../reveal.ts';
 import type { SqlEndpoint } from './port.ts';
@@ -61,6 +61,11 @@ const sessionOn = (client: Client, endpoint: PostgresEndpoint): PostgresSession 
 /** The driver has no code for this error. */
 const noTls = 'The server does not support SSL connections';
 
+/** Node has the codes of OpenSSL's verification, and its own for a wrong name or a failed handshake. */
+const isTlsFailure = (error: unknown): boolean =>
+  messageOf(error) === noTls ||
+  /CERT|SIGNATURE|^INVALID_(CA|PURPOSE)|^ERR_(SSL|TLS)_/.test((error as Partial<PostgresError>).code ?? '');
+
 export const withPostgresSession = <T>(
   endpoint: PostgresEndpoint,
   signal: AbortSignal,
@@ -81,6 +86,12 @@ export const withPostgresSession = <T>(
     }).catch((error: unknown) => {
       if (isConnected || signal.aborted) throw error;
       if (more.ssl && messageOf(error) === noTls) return attempt({});
+      if ('host' in endpoint && isTlsFailure(error))
+        throw new UnverifiedServer(
+          'denied',
+          `${endpoint.host}: ${messageOf(error)}`,
+          'look at the certificate of that server',
+        );
       throw failure(endpoint, error);
     });
   return attempt(

@@ -1,5 +1,5 @@
 /** Makes an empty data directory for a standby, and refuses a source whose variables a server on it would not have. */
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { startScratch } from '../../backup/mysql/servers/mariadb/scratch-server.ts';
 import { mysqlPrograms } from '../../backup/mysql/servers/mysql/programs.ts';
 import { startMysqlScratch } from '../../backup/mysql/servers/mysql/scratch-server.ts';
@@ -29,7 +29,7 @@ const layout = ['lower_case_table_names', 'innodb_page_size'];
 
 /** Runs a private server on `data` for `use`, and shuts it down cleanly. */
 export const withPrivateServer = async <T>(
-  { dialect, sql, source }: Sides,
+  { dialect, sql }: Sides,
   {
     data,
     settings,
@@ -43,16 +43,20 @@ export const withPrivateServer = async <T>(
   },
   use: (dump: Dump) => Promise<T>,
 ): Promise<T> => {
+  const { tls } = reached.endpoint;
+  const authority = tls && join(dirname(data), 'source-ca.pem');
+  if (authority) await writeForServer(authority, tls.ca);
   const own = await (dialect.name === 'mariadb'
     ? startScratch(data, { sql, signal, settings })
     : startMysqlScratch(data, { sql, signal, settings, programs: mysqlPrograms, readsGrantTables: true }));
   try {
-    const result = await use({ ...reached, authority: source.authority, socket: own.socket, signal });
+    const result = await use({ ...reached, authority, socket: own.socket, signal });
     await withSession({ socket: own.socket }, signal, ({ ask }) => ask('SHUTDOWN'));
     await endOf(own);
     return result;
   } finally {
     await own.stop();
+    if (authority) await rm(authority, { force: true });
   }
 };
 

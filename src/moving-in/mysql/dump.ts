@@ -22,6 +22,7 @@ import type { Reached } from './open.ts';
 import { copyRows } from './rows.ts';
 
 export interface Dump extends Reached {
+  /** A file with the authorities of `endpoint`. */
   readonly authority: string | undefined;
   /** The private server's. */
   readonly socket: string;

@@ -2,6 +2,7 @@
 import type { BackupOptions } from '../../backup/backups.ts';
 import { openAgent } from '../../daemon/wiring/open.ts';
 import { OperatorError } from '../../model/errors.ts';
+import { known } from '../../model/reading.ts';
 import { docPage } from '../../model/remedies.ts';
 import type { Text } from '../../model/secret.ts';
 import { observedDialect } from '../../services/mysql/observe.ts';
@@ -13,7 +14,7 @@ import { type SourceEndpoint, sourceEndpoints, surveySource } from '../../servic
 
 export const openSides = async ({ paths, env, signal }: BackupOptions) => {
   const { adapters, agent } = await openAgent({ paths, env });
-  const { ports, config } = await agent.assembly(signal);
+  const { ports, config, identity } = await agent.assembly(signal);
   const service = Object.values(config.services).find(({ profile }) => profile === 'mysql');
   const options = service && optionsSchema.parse(service.options);
   const source = options?.source;
@@ -28,7 +29,9 @@ export const openSides = async ({ paths, env, signal }: BackupOptions) => {
   const ctx = { signal, deadlineMs: 30_000 };
   const { dialect } = await observedDialect(ports.service, options);
   const secret = await ports.secrets.bundle(ctx);
-  const endpoints = await sourceEndpoints(source, secret, ports.service);
+  const at = adapters.clock.now();
+  const seen = { at, identity: known(identity, at), secrets: known(secret, at) };
+  const endpoints = await sourceEndpoints(source, options.tls, seen, ports.service);
   return {
     options,
     source,

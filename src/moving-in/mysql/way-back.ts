@@ -29,7 +29,8 @@ export const wayBackTo = (primary: Primary): WayBack => {
       `USER=${user}`,
       "PASSWORD='PASSWORD'",
       `SSL=${tls}`,
-      'SSL_VERIFY_SERVER_CERT=0',
+      ...(offersTls ? ["SSL_CA='AUTHORITY'"] : []),
+      `SSL_VERIFY_SERVER_CERT=${offersTls ? 1 : 0}`,
     ]
       .map((option) => `${word}_${option}`)
       .join(', ');

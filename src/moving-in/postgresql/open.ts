@@ -7,7 +7,8 @@ import { reveal } from '../../host/reveal.ts';
 import type { PostgresSession } from '../../host/sql/postgres-session.ts';
 import { messageOf } from '../../lib/message.ts';
 import { sha256 } from '../../lib/sha256.ts';
-import { OperatorError, ProviderError } from '../../model/errors.ts';
+import { OperatorError, ProviderError, UnverifiedServer } from '../../model/errors.ts';
+import { known } from '../../model/reading.ts';
 import { docPage } from '../../model/remedies.ts';
 import { replicatedIn } from '../../model/replicated.ts';
 import { type Credential, deriveSecret, encodeSecret, type SecretBundle } from '../../model/secret.ts';
@@ -20,6 +21,7 @@ import { type Input, optionsSchema } from '../../services/postgresql/options.ts'
 import { placesOf, socketOf } from '../../services/postgresql/places.ts';
 import { passwordFileOf } from '../../services/postgresql/source/desired.ts';
 import { movePrefix } from '../../services/postgresql/source/names.ts';
+import { trustOf, unverifiedRemedy } from '../../services/postgresql/source/trust.ts';
 import { standingOf } from './follow.ts';
 import { conninfoValue, type Move, onServer, wayBackRole } from './side.ts';
 
@@ -39,6 +41,11 @@ const writePasswordFile = (path: string, { password }: Credential, account: Move
     ...account,
   });
 
+const keepAuthorities = async ({ path, ca }: { path: string; ca: string }, account: Move['account']) => {
+  if ((await readFile(path, 'utf8').catch(() => '')) !== ca)
+    await replaceFile(path, ca, { mode: 0o644, ...account });
+};
+
 export interface Opened {
   readonly own: Pick<Move['own'], 'endpoint'>;
   /** One for each of `source.hosts`. It also keeps the source's password in its file, for as long as a subscription may need it. */
@@ -49,11 +56,7 @@ export interface Opened {
 }
 
 export const openMove = async ({ paths, env, signal }: BackupOptions): Promise<Opened> => {
-  const {
-    ports,
-    config,
-    identity: { address },
-  } = await (await openAgent({ paths, env })).agent.assembly(signal);
+  const { ports, config, identity } = await (await openAgent({ paths, env })).agent.assembly(signal);
   const service = replicatedIn(config.services)?.service ?? '';
   const input = { service, config, options: optionsSchema.parse(config.services[service]?.options ?? {}) };
   const { source, port } = input.options;
@@ -72,21 +75,23 @@ export const openMove = async ({ paths, env, signal }: BackupOptions): Promise<O
       `the secret has no key ${sourceKey}`,
       `add "${sourceKey}": {"username": "…", "password": "…"}`,
     );
-  const tls = source.authority === undefined ? undefined : { ca: await readFile(source.authority, 'utf8') };
-  const ssl =
-    source.authority === undefined
-      ? 'sslmode=prefer'
-      : `sslmode=verify-full sslrootcert=${conninfoValue(source.authority)}`;
+  const at = ports.clock.now();
+  const seen = { at, identity: known(identity, at), secrets: known(secret, at) };
+  const trust = await trustOf(input, source, seen, ports.service.files);
+  const tls = trust && { ca: trust.ca };
+  const ssl = trust ? `sslmode=verify-full sslrootcert=${conninfoValue(trust.path)}` : 'sslmode=prefer';
   const { uid, gid } = await stat(placesOf(input).data);
   const passwordFile = passwordFileOf(input);
   const login = `user=${conninfoValue(credential.username)} passfile=${passwordFile} ${ssl} ${patience}`;
   const wayBackPassword = deriveSecret(credential.password, wayBackRole);
-  const ownSsl = memberTlsMode(input.options) === 'off' ? 'prefer' : 'require';
+  // A source such as RDS can have no file with our authority. With channel binding the cluster has to prove that it knows the
+  // password, which is random and is never sent.
+  const ownSsl = memberTlsMode(input.options) === 'off' ? 'prefer' : 'require channel_binding=require';
   const own = {
     name: `cluster ${config.cluster.name}`,
     endpoint: { socket: socketOf(input) },
     conninfo: [
-      `host=${address} port=${port} user=${wayBackRole} sslmode=${ownSsl} ${patience} password=`,
+      `host=${identity.address} port=${port} user=${wayBackRole} sslmode=${ownSsl} ${patience} password=`,
       wayBackPassword,
     ],
     operators: [],
@@ -115,13 +120,14 @@ export const openMove = async ({ paths, env, signal }: BackupOptions): Promise<O
     await (isLinked
       ? writePasswordFile(passwordFile, credential, shared.account)
       : rm(passwordFile, { force: true }));
-    const at = (host: string): Move => ({
+    if (trust && source.authority === undefined) await keepAuthorities(trust, shared.account);
+    const to = (host: string): Move => ({
       ...shared,
       source: sideAt(host, credential),
       admin: sideAt(host, admin),
     });
     const [first = '', ...others] = source.hosts;
-    return [at(first), ...others.map(at)];
+    return [to(first), ...others.map(to)];
   };
   return { own, moves };
 };
@@ -144,7 +150,7 @@ export const reachSource = async (moves: readonly Move[]): Promise<Move> => {
         ? 'unreachable'
         : 'invalid',
       errors.map(messageOf).join('; '),
-      `check source.hosts, the firewall, and the account of the secret's key ${sourceKey} (${docPage('postgresql/source')})`,
+      `${errors.some((one) => one instanceof UnverifiedServer) ? unverifiedRemedy : `check source.hosts, the firewall, and the account of the secret's key ${sourceKey}`} (${docPage('postgresql/source')})`,
     );
   } finally {
     found.abort();

@@ -34,7 +34,7 @@ const address = '10.77.0.30';
 
 const standbyYaml = agentYaml.replace(
   'profile: mysql\n',
-  `profile: mysql\n    options: { source: { hosts: [${address}] } }\n`,
+  `profile: mysql\n    options: { source: { hosts: [${address}], authority: none } }\n`,
 );
 
 const routerYaml = 'services:\n  router: { profile: router, options: { group: orders } }\n';

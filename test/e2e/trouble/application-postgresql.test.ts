@@ -25,7 +25,7 @@ import { adminLogin, sourceAccounts } from '../../support/postgresql/old-schema.
 const address = '10.77.0.30';
 
 const movedYaml = `${postgresqlYaml}      settings: { wal_level: logical }\n`;
-const standbyYaml = `${movedYaml}      source: { hosts: [${address}] }\n`;
+const standbyYaml = `${movedYaml}      source: { hosts: [${address}], authority: none }\n`;
 
 const poolerYaml = `secrets: { provider: file, credentials: /etc/hostkeel/secrets.json }
 services:

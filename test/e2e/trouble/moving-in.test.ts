@@ -39,7 +39,10 @@ import { operateFromAfar } from '../../support/journey/from-afar.ts';
 
 const address = '10.77.0.30';
 const yaml = hurried(
-  agentYaml.replace('profile: mysql\n', `profile: mysql\n    options: { source: { hosts: [${address}] } }\n`),
+  agentYaml.replace(
+    'profile: mysql\n',
+    `profile: mysql\n    options: { source: { hosts: [${address}], authority: none } }\n`,
+  ),
 );
 
 const contents = `CREATE DATABASE shop; USE shop;
@@ -203,7 +206,9 @@ describe.each<ServerName>(['mariadb', 'mysql'])('moving in from %s', (server) =>
     const printed = await printing;
     expect(printed).toContain('The cluster is writable.');
     const statements = printed.split('\n').filter((line) => /^ {2}(?!CALL)/.test(line));
-    await sql(plain, statements.join('').replace("'PASSWORD'", JSON.stringify(sourceLogin.password)));
+    await plain.writeFile('/srv/ca.pem', (await agent(primary, 'authority')).stdout);
+    const typed = statements.join('').replace('AUTHORITY', '/srv/ca.pem');
+    await sql(plain, typed.replace("'PASSWORD'", JSON.stringify(sourceLogin.password)));
     // As the agent's grants and a rotation of its keys, this names an account that the former source lacks.
     await sql(primary, 'ALTER USER replication PASSWORD EXPIRE NEVER');
     await untilFollowed(ledger, [plain, ...cluster.hosts]);

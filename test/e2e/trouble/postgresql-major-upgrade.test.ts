@@ -70,10 +70,7 @@ const handOver = async (to: Host, ...args: readonly string[]): Promise<void> => 
 };
 
 beforeAll(async () => {
-  const yaml = yamlOf(
-    'orders',
-    `      source: { hosts: [${address}], authority: /etc/hostkeel-db/authority.pem }\n`,
-  );
+  const yaml = yamlOf('orders', `      source: { hosts: [${address}] }\n`);
   cluster = await layCluster({ name: 'pg-major', server: 'postgresql', size: 1, yaml });
   const { aws, bed } = cluster;
   next = cluster.hosts[0] as Host;

@@ -28,7 +28,7 @@ vi.setConfig({ testTimeout: 600_000 });
 
 const address = '10.77.0.30';
 const yaml = hurried(
-  `${postgresqlYaml}      source: { hosts: [${address}] }
+  `${postgresqlYaml}      source: { hosts: [${address}], authority: none }
       settings: { wal_level: logical, max_connections: 60 }
       users: { client: {} }
 `,

@@ -1,5 +1,5 @@
 /** A cluster of one MariaDB is filled from a plain server, follows it, is compared with it, and cuts over. */
-import { rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { ensureMariadbPlugins } from '../../../lab/apt.ts';
@@ -11,6 +11,7 @@ import { Secret } from '../../../src/model/secret.ts';
 import { compare } from '../../../src/moving-in/mysql/compare.ts';
 import { cutOver, demote, untilArrived } from '../../../src/moving-in/mysql/cutover.ts';
 import { fillByDump } from '../../../src/moving-in/mysql/fill.ts';
+import { goneObjections } from '../../../src/moving-in/mysql/objections.ts';
 import type { Sides } from '../../../src/moving-in/mysql/open.ts';
 import { encodeMarker, names } from '../../../src/services/mysql/datadir/marker.ts';
 import { mariadb as dialect } from '../../../src/services/mysql/dialect/mariadb.ts';
@@ -42,7 +43,7 @@ const secret = { ...bundle(), credentials: { ...bundle().credentials, source: en
 const address = place.address('1');
 const dir = join(top, 'own');
 const socket = join(top, 'own/s.sock');
-const source = { hosts: [endpoint.host], port };
+const source = { hosts: [endpoint.host], port, authority: 'none' };
 const given = {
   dialect: 'mariadb',
   socket,
@@ -183,6 +184,24 @@ it('is filled under load, and follows read-only without a transaction of its own
   );
 }, 400_000);
 
+it('sends no password to a source that it cannot verify, says so, and does not take it for gone', async () => {
+  const said = async () => JSON.stringify((await host.check()).find(({ check }) => check === 'source'));
+  const logins = () =>
+    plain.query(["SELECT total_connections FROM information_schema.user_statistics WHERE user = 'mover'"]);
+  await plain.query(['SET GLOBAL userstat = 1']);
+  host.configure({ source: { hosts: source.hosts, port } });
+  await passUntil('the check names the step', async () =>
+    /degraded.*set source\.authority/.test(await said()),
+  );
+  const before = await logins();
+  await untilFollowed();
+  const survey = await surveySource(sql, [{ ...endpoint, tls: { ca: '' } }], signal);
+  expect(goneObjections(survey)).toMatchObject([{ because: expect.stringContaining('answers') }]);
+  expect(await logins()).toEqual(before);
+  host.configure({ source });
+  await passUntil('it is followed again', async () => !(await said()).includes('source.authority'));
+}, 240_000);
+
 it('cannot cut over once it is fenced, and follows again afterwards', async () => {
   const facts = await host.look();
   const input = { service: 'mysql', options: sides.options, config: host.config };
@@ -258,12 +277,13 @@ it('is the source of a second cluster, hands over to it, and takes over when tha
     world,
     await mariadbPrograms(),
   );
-  const endpoints = [{ ...endpoint, host: address }];
+  const tls = { ca: readFileSync(host.tls.real(tlsPaths.authority), 'utf8') };
+  const endpoints = [{ ...endpoint, host: address, tls }];
   const theirs: Sides = {
     ...sides,
     options: optionsSchema.parse(options),
     endpoints,
-    source: { ...options.source, authority: host.tls.real(tlsPaths.authority) },
+    source: options.source,
     server: () => readServerState({ sql }, dialect, { socket: own.socket, start: '', boot: '' }, ctx),
     survey: (some = endpoints) => surveySource(sql, some, signal),
   };
@@ -285,6 +305,9 @@ it('is the source of a second cluster, hands over to it, and takes over when tha
     passUntil('both have the same rows', async () => (await rowsOn(host)) === (await rowsOn(other)));
   await asApp(insert);
   await untilEqual();
+  expect(JSON.stringify(await other.query('SHOW ALL SLAVES STATUS'))).toContain(
+    '"Master_SSL_Verify_Server_Cert":"Yes"',
+  );
   expect((await untilArrived(theirs, 0, () => undefined))[0]?.remedy).toContain('--demote');
   host.configure({ source: { hosts: [there], port } });
   await demote(sides, identity);

@@ -36,7 +36,7 @@ export const startMoving = async (dialect: DialectName, given: (top: string) => 
       dialect,
       buffer_pool_share: 0.05,
       settings,
-      source: { hosts: ['127.0.0.1'], port, accept },
+      source: { hosts: ['127.0.0.1'], port, accept, authority: 'none' },
     };
     agent.write(
       'agent.yaml',

@@ -9,7 +9,10 @@ import { declareNote } from '../../../model/note.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { sourceKey } from '../../../model/source.ts';
 import type { DesiredStage, Want } from '../../../model/want.ts';
+import { tlsPaths } from '../../../tls/member-paths.ts';
 import { sideStage } from '../../common/desired-stage.ts';
+import { authorityFileOf } from '../../common/source-option.ts';
+import { directoryWant, rootFile } from '../../common/wants.ts';
 import { accountRules } from '../accounts/rules.ts';
 import { accountStatements } from '../accounts/statements.ts';
 import { loginTag } from '../accounts/wanted.ts';
@@ -64,6 +67,16 @@ export const linkNote = declareNote('<service>.source', "A standby's replication
   at: field.number('when it was last started, Unix ms'),
 });
 
+/** The receiver reads the file at each connection. */
+const authorityWants = ({ input }: RoleContext, { outside }: Observed): readonly Want[] => {
+  if (outside?.authorities === undefined || input.options.source?.authority !== undefined) return [];
+  const because = 'the server verifies its source by it';
+  return [
+    directoryWant(tlsPaths.folder, 0o755, 'root', 'it holds the files for TLS'),
+    { ...rootFile(tlsPaths.source, [outside.authorities], because), lasting: true },
+  ];
+};
+
 const linkWants = (context: RoleContext, observed: Observed): readonly Want[] => {
   const { stage, input, facts, dialect, present } = context;
   const { source, socket } = input.options;
@@ -93,13 +106,8 @@ const linkWants = (context: RoleContext, observed: Observed): readonly Want[] =>
   if (chosen === undefined || credential === undefined) return waiting;
   const linked = linkNote(input.service);
   const noted = linked.read(facts.state);
-  const setUp = JSON.stringify([
-    chosen.host,
-    chosen.offersTls,
-    source.port,
-    source.authority,
-    loginTag(credential),
-  ]);
+  const authority = authorityFileOf(source, tlsPaths.source);
+  const setUp = JSON.stringify([chosen.host, chosen.offersTls, source.port, authority, loginTag(credential)]);
   const isSetUp = link?.host === chosen.host && noted.setUp === setUp;
   if (isSetUp && link.io !== 'stopped' && link.sql !== 'stopped') return waiting;
   // An applier that waits for a replica cannot be stopped, and the attempt would hold up the pass.
@@ -110,7 +118,7 @@ const linkWants = (context: RoleContext, observed: Observed): readonly Want[] =>
     ...(isSetUp || link === undefined ? [] : removeLink(dialect.name)),
     // A lossless source would count this server as one of its own replicas.
     ...(semiSync?.replica ? acknowledge(dialect.name, false) : []),
-    ...(isSetUp ? [] : createLink(dialect.name, { ...source, ...chosen }, credential)),
+    ...(isSetUp ? [] : createLink(dialect.name, { ...source, ...chosen, authority }, credential)),
     startLink(dialect.name, credential),
   ];
   const because = `the primary of a standby replicates from ${chosen.host}`;
@@ -151,7 +159,12 @@ const primaryWants = (context: RoleContext, observed: Observed): readonly Want[]
     return facts.lease?.kind === 'held' ? [notAfter(open, facts.lease.end)] : [];
   }
   if (!standby.takesWrites && superReadOnly !== false)
-    return freeApplierWants(context, observed) ?? linkWants(context, observed);
+    return (
+      freeApplierWants(context, observed) ?? [
+        ...authorityWants(context, observed),
+        ...linkWants(context, observed),
+      ]
+    );
   const statements = [
     ...exclusively(`(${isLeading(name)} OR ${isWritable}) AND ${isStandby(context)}`),
     ...texts(setLead(name, true), setReadOnly(name)),

@@ -3,10 +3,13 @@ import type { BaseFacts, ServicePorts } from '../../../engine/profile/profile.ts
 import type { Row, Sql, SqlEndpoint } from '../../../host/sql/port.ts';
 import { messageOf } from '../../../lib/message.ts';
 import type { CallContext } from '../../../model/call.ts';
-import { OperatorError, ProviderError } from '../../../model/errors.ts';
+import { OperatorError, ProviderError, UnverifiedServer } from '../../../model/errors.ts';
 import { lastKnown } from '../../../model/reading.ts';
-import type { SecretBundle } from '../../../model/secret.ts';
 import { sourceKey } from '../../../model/source.ts';
+import type { Seen } from '../../../tls/sources.ts';
+import { sourceAuthorities } from '../../common/source-authority.ts';
+import { unverifiedRemedy } from '../../common/source-option.ts';
+import { tlsSettingsOf } from '../../common/tls-option.ts';
 import type { Dialect } from '../dialect/dialect.ts';
 import { flag, number, reportsWritable, text } from '../dialect/rows.ts';
 import type { DialectName, Observed, ServerState } from '../observed.ts';
@@ -29,6 +32,8 @@ interface Memory {
   dialect?: DialectName;
   isAsking?: boolean;
   seen?: ObservedSource;
+  /** The option with which `seen` was asked. */
+  authority?: string | undefined;
   /** The position at which the applier waits for a replica, and since when, ms since boot. */
   wait?: { readonly executed: string; readonly since: number } | undefined;
 }
@@ -85,20 +90,20 @@ export const leadsNow = async (sql: Sql, socket: string, ctx: CallContext): Prom
 export type SourceEndpoint = Extract<SqlEndpoint, { readonly host: string }>;
 
 export const sourceEndpoints = async (
-  { hosts, port, authority }: SourceOptions,
-  secret: SecretBundle | undefined,
+  source: SourceOptions,
+  tls: MysqlOptions['tls'],
+  seen: Seen,
   { files }: Pick<ServicePorts, 'files'>,
 ): Promise<readonly SourceEndpoint[]> => {
-  const credential = secret?.credentials[sourceKey];
+  const { hosts, port } = source;
+  const credential = lastKnown(seen.secrets)?.value.credentials[sourceKey];
   if (credential === undefined)
     throw new OperatorError(
       'config',
       `the secret has no key ${sourceKey}, or was not read`,
       `add "${sourceKey}": {"username": "…", "password": "…"}`,
     );
-  const ca = authority === undefined ? undefined : await files.text(authority);
-  if (authority !== undefined && ca === undefined)
-    throw new OperatorError('config', `source.authority: ${authority} is missing`, 'put it on every host');
+  const ca = await sourceAuthorities(source, tlsSettingsOf(tls).certificates, seen, files);
   return hosts.map((host) => ({ host, port, credential, ...(ca !== undefined && { tls: { ca } }) }));
 };
 
@@ -145,6 +150,15 @@ const askSource = async (sql: Sql, endpoint: SourceEndpoint, ctx: CallContext): 
 
 const surveyMs = 5_000;
 
+const failureAt = (host: string, error: unknown): SourceSurvey['failures'][number] =>
+  error instanceof UnverifiedServer
+    ? { host, because: `${messageOf(error)}; ${unverifiedRemedy}`, isAlive: true, isUnverified: true }
+    : {
+        host,
+        because: messageOf(error),
+        isAlive: error instanceof ProviderError && ['denied', 'invalid', 'throttled'].includes(error.fault),
+      };
+
 export const surveySource = async (
   sql: Sql,
   endpoints: readonly SourceEndpoint[],
@@ -153,11 +167,9 @@ export const surveySource = async (
   const at = Date.now();
   const answers = await Promise.all(
     endpoints.map((endpoint) =>
-      askSource(sql, endpoint, { signal, deadlineMs: surveyMs }).catch((error: unknown) => ({
-        host: endpoint.host,
-        because: messageOf(error),
-        isAlive: error instanceof ProviderError && ['denied', 'invalid', 'throttled'].includes(error.fault),
-      })),
+      askSource(sql, endpoint, { signal, deadlineMs: surveyMs }).catch((error: unknown) =>
+        failureAt(endpoint.host, error),
+      ),
     ),
   );
   return {
@@ -169,18 +181,22 @@ export const surveySource = async (
 
 /** A standby's primary starts a survey, and goes by the previous one: no pass waits for another region. */
 export const observeSourceServers = (
-  { source, socket }: MysqlOptions,
-  { secrets, at }: BaseFacts,
+  { source, socket, tls }: MysqlOptions,
+  base: BaseFacts,
   ports: ServicePorts,
   { standby, leads, executed, semiSync }: ServerState,
 ): Pick<Observed, 'outside'> => {
   if (source === undefined || standby === undefined) return {};
+  const { at } = base;
   const memory = memoryOf(ports.sql, socket);
   if (!leads) memory.seen = {};
   else if (!memory.isAsking && Math.abs(at.wall - (memory.seen?.survey?.at ?? 0)) >= 1_000) {
     memory.isAsking = true;
-    void sourceEndpoints(source, lastKnown(secrets)?.value, ports)
-      .then((endpoints) => surveySource(ports.sql, endpoints, new AbortController().signal))
+    void sourceEndpoints(source, tls, base, ports)
+      .then((endpoints) => {
+        memory.seen = { ...memory.seen, authorities: endpoints[0]?.tls?.ca };
+        return surveySource(ports.sql, endpoints, new AbortController().signal);
+      })
       .catch((error: unknown): SourceSurvey => {
         const failure = { host: source.hosts.join(', '), because: messageOf(error), isAlive: false };
         return { at: at.wall, servers: [], failures: [failure] };
@@ -188,12 +204,15 @@ export const observeSourceServers = (
       .then((survey) => {
         const contact = survey.servers.length > 0 && { lastContact: survey };
         memory.seen = { ...memory.seen, survey: { ...survey, before: executed }, ...contact };
+        memory.authority = source.authority;
         memory.isAsking = false;
       });
   }
+  // Replication that runs must not be set up anew for a server that the changed option cannot verify.
+  const seen = memory.authority === source.authority && memory.seen;
   if (!semiSync?.applierWaits) memory.wait = undefined;
   else if (memory.wait?.executed !== executed) memory.wait = { executed, since: at.mono };
   return {
-    outside: { ...memory.seen, ...(memory.wait && { applierWaitedMs: at.mono - memory.wait.since }) },
+    outside: { ...seen, ...(memory.wait && { applierWaitedMs: at.mono - memory.wait.since }) },
   };
 };

@@ -32,17 +32,20 @@ export interface SourceSurvey {
   /** When it began, ms since 1970. */
   readonly at: number;
   readonly servers: readonly SourceServer[];
-  /** `isAlive`: a server refused the login or a question. */
+  /** `isAlive`: a server refused the login or a question, or could not be verified. */
   readonly failures: readonly {
     readonly host: string;
     readonly because: string;
     readonly isAlive: boolean;
+    readonly isUnverified?: true;
   }[];
 }
 
 export interface ObservedSource {
   /** `before`: what this server had executed before the survey. */
   readonly survey?: SourceSurvey & { readonly before: string };
+  /** In PEM: those by which the source was last asked. */
+  readonly authorities?: string | undefined;
   /** The last survey in which a server answered. */
   readonly lastContact?: SourceSurvey;
   /** For how long the applier has been seen waiting for the acknowledgement of one commit. */

@@ -10,13 +10,16 @@ import { dialects } from '../dialect/index.ts';
 import type { Observed } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
 
-/** Why nothing arrives from the source; undefined while replication runs. */
+/** Why the source cannot be followed; undefined while replication runs. */
 export const linkProblem = ({ source }: MysqlOptions, { server, outside }: Observed): string | undefined => {
   const link = lastKnown(server)?.value.standby?.link;
   if (source === undefined) return 'the option source was removed before agent cutover: put it back';
+  const { servers = [], failures = [] } = outside?.survey ?? {};
+  // Replication that was set up without a verification runs on, but cannot be set up again.
+  const unverified = servers.length === 0 && failures.find(({ isUnverified }) => isUnverified);
+  if (unverified) return unverified.because;
   if (link?.io === 'running' && link.sql === 'running') return undefined;
   if (link?.error) return `${link.error} (${docPage('mysql/source')})`;
-  const { servers = [], failures = [] } = outside?.survey ?? {};
   return (servers.length === 0 ? failures[0]?.because : undefined) ?? 'it is connecting';
 };
 

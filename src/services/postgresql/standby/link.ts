@@ -26,10 +26,8 @@ export const slotOf = ({ config }: Input): string =>
 /** The clusters share their secret, so it logs in as a member does. Of two values for a key, libpq takes the last. */
 export const sourceConninfo = (input: Input, host: string): string => {
   const { port, authority } = input.options.source ?? {};
-  const trust =
-    authority === undefined
-      ? ''
-      : ` sslmode=verify-ca sslrootcert='${authority.replaceAll(/['\\]/g, '\\$&')}'`;
+  const named = authority === 'none' ? 'prefer' : `verify-ca sslrootcert='${authority}'`;
+  const trust = authority === undefined ? '' : ` sslmode=${named}`;
   return `${conninfoOf(input, { peers: [] }, {}, host)} port=${port}${trust} connect_timeout=5 dbname=postgres application_name=${slotOf(input)}`;
 };
 
