@@ -263,7 +263,6 @@ export const controlRoutes = (view: View, control: Control): Routes => ({
       return controlAnswer(async () => planReport(await control.plan(of, AbortSignal.timeout(planMs))));
     },
     '/cycle': () => controlAnswer(async () => cycleReport(await control.cycle(), view)),
-    // A path of its own: an older agent would ignore the query of /cycle, and run all stages.
     '/cycle-of': ({ query }) =>
       controlAnswer(() => control.cycleOf({ only: query.getAll('only'), from: query.getAll('from') })),
     ...pauseRoutes(control),

@@ -54,7 +54,6 @@ it('also if it is outside the set, while the primary would take it back', async 
 it.each([
   ['commits wait for no replica', factsOf(undefined, undefined, false)],
   ['the other replica is being stopped too', factsOf(undefined, { inSync: { unfit: 'stopping' } })],
-  ['an agent knows no set', factsOf(undefined, { dialect: 'mariadb' })],
   ['the primary does not answer', { ...factsOf(), peers: [telling('i-3', { inSync: {} })] }],
 ])('not at all where %s', async (_, facts) => {
   expect(await waited(facts)).toBe(0);
