@@ -63,7 +63,7 @@ export const withoutOrchestrator = (yaml: string): string =>
     .replace(/^ {2}orchestrator:\n( {4}.*\n)+/m, '')
     .replace(/profile: mysql\n( {4}options:\n)?/, 'profile: mysql\n    options:\n      failover: agents\n');
 
-/** The same file with the order of older clusters, in which Orchestrator replaces a lost primary. */
+/** The same file for a cluster in which Orchestrator goes first. */
 export const withOrchestratorFirst = (yaml: string): string =>
   yaml.replace(
     /profile: mysql\n( {4}options:\n)?/,

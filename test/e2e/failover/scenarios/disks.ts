@@ -145,20 +145,17 @@ export const describeDisks = ({ yaml, service, lock, bulk, ...options }: DiskSce
     }),
   );
 
-  step(
-    'only reports a stalled disk with disk_failover: false, which is how an older cluster behaves',
-    async () => {
-      const off = JSON.stringify({ services: { [service]: { options: { disk_failover: false } } } });
-      for (const host of cluster.hosts) {
-        await host.writeFile('/etc/hostkeel/conf.d/disk.yaml', off);
-        await host.run(['systemctl', 'reload', 'hostkeel']);
-      }
-      await expectStays(async (_, [primary, replica]) => {
-        await dataDisk(primary).stall();
-        await expectHangAtTenSeconds(primary, replica, /Commits hang on orders-\d: its disk is stalled\.\n/);
-        const status = await untilAnswered(primary, ['status'], 1, 'fsfreeze');
-        await primary.run(['sh', '-c', /remedy: (fsfreeze.*)/.exec(status)?.[1] ?? 'false']);
-      });
-    },
-  );
+  step('only reports a stalled disk with disk_failover: false', async () => {
+    const off = JSON.stringify({ services: { [service]: { options: { disk_failover: false } } } });
+    for (const host of cluster.hosts) {
+      await host.writeFile('/etc/hostkeel/conf.d/disk.yaml', off);
+      await host.run(['systemctl', 'reload', 'hostkeel']);
+    }
+    await expectStays(async (_, [primary, replica]) => {
+      await dataDisk(primary).stall();
+      await expectHangAtTenSeconds(primary, replica, /Commits hang on orders-\d: its disk is stalled\.\n/);
+      const status = await untilAnswered(primary, ['status'], 1, 'fsfreeze');
+      await primary.run(['sh', '-c', /remedy: (fsfreeze.*)/.exec(status)?.[1] ?? 'false']);
+    });
+  });
 };
