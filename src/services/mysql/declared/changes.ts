@@ -9,6 +9,7 @@ import { accountsIn, ownUsers } from '../accounts/wanted.ts';
 import { quoteGrantee, quoteName } from '../contents/names.ts';
 import type { ServerState } from '../observed.ts';
 import { type Account, type Catalog, storedName } from './catalog.ts';
+import { isShutOut } from './former-networks.ts';
 import { grantStatements } from './grants.ts';
 import { type DeclaredOptions, type User, usersOf } from './options.ts';
 import { hasPasswords, type Passwords, passwordStatements, passwordsOf } from './passwords.ts';
@@ -48,7 +49,7 @@ const databaseChange = (
   return [{ subject, statements: [`ALTER DATABASE ${definition}`], because, alters: true }];
 };
 
-/** A user's accounts by host. One of a network that has left `allow` is kept up to date, since clients may still match it. */
+/** A user's accounts by host. One of a network that has left `allow` comes last, and is kept up to date too. */
 export const accountsOf = (
   { accounts }: Catalog,
   { name, hosts }: User,
@@ -83,7 +84,10 @@ const accountChanges = (catalog: Catalog, user: User, passwords: Passwords) =>
       : passwordStatements(catalog, name, account, passwords);
     const rest = [
       ...(user.grants ? grantStatements(catalog, who, account ?? blank, user.grants) : []),
-      ...limitStatements(who, account ?? blank, user),
+      ...limitStatements(who, account ?? blank, {
+        ...user,
+        locked: user.locked || isShutOut(catalog, user, host),
+      }),
     ];
     const reasons = [...(login.length > 0 ? [`${who} needs the secret's passwords`] : []), ...rest];
     return { login, rest, reasons: account ? reasons : [`${who} does not exist`] };

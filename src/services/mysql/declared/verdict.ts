@@ -17,6 +17,7 @@ const warningOf = (catalog: Catalog, users: readonly User[]): CheckVerdict['warn
     .flatMap(
       ({ name, hosts }) => catalog.accounts.get(name)?.filter(({ host }) => !hosts.includes(host)) ?? [],
     )
+    .filter(({ isManaged, locked }) => !(isManaged && locked))
     .map(quoteGrantee)
     .join(', ');
   if (others === '') return undefined;

@@ -1,5 +1,6 @@
 /** Declared databases and users on three real servers, judged by what their clients can do. */
 import { readdirSync, readFileSync } from 'node:fs';
+import { connect } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createConnection } from 'mysql2/promise';
@@ -179,13 +180,31 @@ export const describeDeclared = (name: 'MariaDB' | 'MySQL', programs: () => Prom
       expect(await shop('SELECT * FROM my_shop.cards')).toBe('ok');
     });
 
-    it('names the account of a former network, and drops nothing', async () => {
-      await declare({ databases: [], users: { legacy: { secret_key: 'bi', allow: ['10.0.0.0/20'] } } });
-      expect(await shop('SELECT * FROM my_shop.cards')).toBe('ok');
+    it('shuts out a network that has left allow, and no client that is still allowed', async () => {
+      const admitted = async (...allow: string[]): Promise<readonly string[]> => {
+        await declare({ databases: [], users: { legacy: { secret_key: 'bi', allow } } });
+        const login = at(primary, 'legacy', 'Clear-bi');
+        const addresses = ['127.8.65.1', '127.8.70.1', '127.8.100.1', '127.9.0.1'];
+        const answers = await Promise.all(
+          addresses.map((localAddress) =>
+            client({ ...login, stream: () => connect({ ...login, localAddress }) }),
+          ),
+        );
+        return addresses.filter((_, index) => answers[index] === 'ok');
+      };
+      await primary.query('CREATE DEFINER = legacy VIEW my_shop.of_legacy AS SELECT id FROM my_shop.cards');
+      expect(await admitted('127.8.64.0/18')).toEqual(['127.8.65.1', '127.8.70.1', '127.8.100.1']);
+      expect(await admitted('127.8.70.0/24')).toEqual(['127.8.70.1']);
+      expect((await verdictOf(primary, 'declared')).warning).toBeUndefined();
+      expect(await shop('SELECT * FROM my_shop.of_legacy')).toBe('ok');
+      expect(await admitted('127.8.0.0/15')).toHaveLength(4);
+
+      // MariaDB would try the account of 127.8.64.0/18 first, so that one stays open until its warning is followed.
+      expect(await admitted('127.8.100.0/24')).toContain('127.8.100.1');
       const { warning } = await verdictOf(primary, 'declared');
-      await primary.query(warning?.remedy.split(': ').at(-1) ?? 'no remedy');
-      await settle();
-      expect(await client(at(primary, 'legacy', 'Clear-bi'))).toBe('ER_ACCESS_DENIED_ERROR');
+      expect(warning !== undefined).toBe(isMariadb);
+      if (warning) await primary.query(warning.remedy.split(': ').at(-1) ?? 'no remedy');
+      expect(await admitted('127.8.100.0/24')).toEqual(['127.8.100.1']);
       await declare({ databases, users });
     });
 
