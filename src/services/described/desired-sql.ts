@@ -55,6 +55,14 @@ const refuseChanged = refuse(
   `${recorded} WHERE ${isOwn} AND r.sha256 <> f.sha256 AND NOT repeatable ORDER BY at`,
 );
 
+/** Only a person knows whether it is the old file under a new name, or a new one that repeats it. */
+const refuseRenamed = refuse(
+  "format('%s has the text of %s, which was applied and is gone, so nothing is applied', f.file, r.file)",
+  `format('if it was only renamed, run: UPDATE ${table} SET file = %1$L %2$s; to apply it again, run: DELETE FROM ${table} %2$s', f.file, format('WHERE (service, task, file) = (%L, %L, %L)', r.service, r.task, r.file))`,
+  `FROM ${fileRows} JOIN ${table} r USING (sha256) WHERE ${isOwn} AND NOT repeatable
+AND r.file NOT IN (SELECT file FROM ${fileRows}) AND f.file NOT IN (SELECT file FROM ${table} r WHERE ${isOwn}) ORDER BY at`,
+);
+
 /** So two services can share a folder, and a new name for a service or a task applies nothing again. */
 const takeOver = `WITH others AS (SELECT DISTINCT ON (file) file, f.sha256, r.service, r.task ${recorded} WHERE r.sha256 = f.sha256 AND ${isSameTarget} ORDER BY file, applied_at),
 added AS (${insert('file', 'sha256', 'FROM others')} DO NOTHING RETURNING file)
@@ -158,6 +166,7 @@ ${given.unfit ? refuseUnfit(given.unfit) : ''}
 ${refuseUnfinished}
 ${takeOver}
 ${refuseChanged}
+${refuseRenamed}
 ${refuseDoubtful}
 ${baselineScript(given.hasBaseline, given.files[0]?.name ?? '')}
 COMMIT;

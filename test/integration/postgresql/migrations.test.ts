@@ -199,6 +199,24 @@ describe('records', () => {
     expect(await migrate({}, 'renamed')).toMatch(/^skipped/);
   });
 
+  it.each([
+    ['was only renamed', /renamed, run: (.*); to apply/, '500'],
+    ['repeats it', /again, run: (.*)/, '50000'],
+  ])(
+    'stop a file with the text of one that is gone, until a person says that it %s',
+    async (_, remedy, price) => {
+      const { migrate, write, remove, sql } = await project(prices);
+      await migrate();
+      remove('V2__cents.sql');
+      write({ 'V3__to_cents.sql': prices['V2__cents.sql'] });
+      const refusal = await migrate();
+      expect(await sql('TABLE p')).toBe('500');
+      await sql(`${remedy.exec(refusal)?.[1]}`);
+      expect(await migrate()).not.toContain('failed');
+      expect(await sql('TABLE p')).toBe(price);
+    },
+  );
+
   it('have no empty file, and take the remedy for a changed one', async () => {
     const { migrate, write, sql } = await project({ '1.sql': '', "2 it's.sql": '-- to do\n' });
     expect(await migrate()).toBe('');
