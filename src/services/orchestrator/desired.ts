@@ -285,6 +285,14 @@ const prerequisitesOf = (facts: Facts, secrets: OrchestratorSecrets | undefined)
   return [{ missing, remedy, exit: 'config' as const }];
 };
 
+/** After a power outage, Orchestrator would take servers in crash recovery for dead, and could promote one that lacks rows. */
+const afterServers = ({ service, config }: Input, own: DesiredStage): DesiredStage => {
+  const servers = Object.entries(config.services).flatMap(([name, { profile, dependsOn }]) =>
+    profile === 'mysql' && !dependsOn.includes(service) ? [name] : [],
+  );
+  return { ...own, dependsOn: [...new Set([...own.dependsOn, ...servers])] };
+};
+
 /** Pure. The service's main stage, and the stages of the agent on the raft leader's host. */
 export const desired = (input: Input, facts: Facts, observed: Observed): readonly DesiredStage[] => {
   const rewind = rewindIn(lastKnown(facts.roles)?.value);
@@ -292,7 +300,10 @@ export const desired = (input: Input, facts: Facts, observed: Observed): readonl
     return [{ ...ownStage(input, [], rewindWants(input.service, facts, observed, rewind)), dependsOn: [] }];
   const secrets = pickSecrets(lastKnown(facts.secrets)?.value);
   return [
-    ownStage(input, prerequisitesOf(facts, secrets), wantsOf(input, facts, observed, secrets)),
+    afterServers(
+      input,
+      ownStage(input, prerequisitesOf(facts, secrets), wantsOf(input, facts, observed, secrets)),
+    ),
     ...leaderStages(input, facts, observed, secrets),
     ...firewallStages(input, facts, observed),
   ];

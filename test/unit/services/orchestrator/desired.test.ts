@@ -23,6 +23,14 @@ const unitOf = (...args: Parameters<typeof stage>): UnitWant => {
   return want;
 };
 
+it('starts after the database, also without depends_on', () => {
+  const asked = input();
+  const own = { options: {}, dependsOn: [], stage: { required: true, timeoutMs: 1_000 } };
+  const services = { db: { ...own, profile: 'mysql' }, orchestrator: { ...own, profile: 'orchestrator' } };
+  const config = { ...asked.config, services };
+  expect(stage(blank(), nothingSeen, { ...asked, config }).dependsOn).toEqual(['db']);
+});
+
 describe('before the voters are agreed', () => {
   it('the package is installed and nothing is configured, while the others are waited for by name', () => {
     const given = blank({ peers: [silent(2), silent(3, 'timed out')] });
