@@ -7,8 +7,10 @@ import type { Step } from '../../model/step.ts';
 import type { UnitState } from '../../model/units.ts';
 import type { FileWant, Want } from '../../model/want.ts';
 import { note } from '../common/desired-steps.ts';
+import { withFormerUsers } from './declared/rules.ts';
 import { preloadWants } from './desired-preloads.ts';
 import {
+  active,
   changedSettings,
   describeEdits,
   editsIn,
@@ -26,7 +28,7 @@ import { acceptedNote } from './notes.ts';
 import { type Disk, textsOf } from './observed.ts';
 import { type Input, tlsSettings } from './options.ts';
 import { type Binaries, placesOf } from './places.ts';
-import { asked, type Lines, needsRestart } from './settings.ts';
+import { asked, type Lines, needsRestart, utilityTracking } from './settings.ts';
 
 export const hashOf = (value: unknown): string => sha256(JSON.stringify(value)).slice(0, 16);
 
@@ -61,9 +63,12 @@ const merged = (input: Input, texts: Texts, before: Lines, now: Lines): Texts =>
 const isUneditable = ({ type, text }: FileState): boolean => type !== 'absent' && text === undefined;
 
 /** The texts that the files should have, and the record of them. */
-const settled = (input: Input, disk: Disk, now: Lines, unit: UnitState | undefined): [Texts, Written] => {
+const settled = (input: Input, disk: Disk, lines: Lines, unit: UnitState | undefined): [Texts, Written] => {
   const texts = textsOf(disk);
   const before = parseWritten(texts.record) ?? nothing;
+  const left = texts.hba === undefined ? before.hba : active(texts.hba);
+  const undeleted = before.hba.filter((rule) => left.includes(rule));
+  const now = { ...lines, hba: withFormerUsers(input.options, lines.hba, undeleted) };
   const kept = merged(input, texts, before, now);
   const edits = editsIn(kept, now);
   const { corrections, restarts } = before;
@@ -102,7 +107,8 @@ export const filesOf = (
 ): { readonly files: readonly FileWant[]; readonly reads: readonly FileWant[] } => {
   const [texts, written] = settled(input, disk, now, unit);
   const files = settingsFiles(input, { ...texts, record: `${JSON.stringify(written, null, 2)}\n` }, disk);
-  const cold = Object.entries(now.settings).filter(([name]) => needsRestart(name));
+  const isPreset = (name: string): boolean => name === utilityTracking && !Object.hasOwn(asked(input), name);
+  const cold = Object.entries(now.settings).filter(([name]) => needsRestart(name) && !isPreset(name));
   const content = [hashOf([cold.map(([, line]) => line).sort(), written.restarts])];
   const reads = settingsFiles(input, { ...wholeTexts(now), record: '' }).map((file) => ({
     ...file,

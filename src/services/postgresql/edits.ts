@@ -42,7 +42,7 @@ const heading = '# Written by hostkeel. Edits stay, unless the service has `drif
 
 const joined = (lines: readonly string[]): string => lines.map((line) => `${line}\n`).join('');
 const split = (text: string): readonly string[] => (text === '' ? [] : text.replace(/\n$/, '').split('\n'));
-const active = (text: string): readonly string[] =>
+export const active = (text: string): readonly string[] =>
   split(text)
     .map((line) => line.trim())
     .filter((line) => line !== '' && !line.startsWith('#'));

@@ -12,7 +12,7 @@ import { replicator } from './cluster/places.ts';
 import { userRules } from './declared/rules.ts';
 import { type Input, type PostgresqlOptions, superuser } from './options.ts';
 import { type Binaries, placesOf } from './places.ts';
-import { statisticsSettings } from './statistics.ts';
+import { statisticsSettings, wantsStatistics } from './statistics.ts';
 import { type Creation, creationOn, reservedSettings, tunedSettings } from './tuning.ts';
 
 type Values = PostgresqlOptions['settings'];
@@ -59,6 +59,9 @@ export const asked = (input: Input): Values => ({
 export const line = (name: string, value: Values[string]): string =>
   `${name} = '${String(value).replaceAll(/['\\]/g, '$&$&')}'`;
 
+/** pg_stat_statements would keep the whole text of a utility statement, with any password in it. A reload changes this. */
+export const utilityTracking = 'pg_stat_statements.track_utility';
+
 /** A cluster spans subnets, and so do its clients and routers. */
 const privateNetworks = ['10.0.0.0/8', '172.16.0.0/12', '192.168.0.0/16', '100.64.0.0/10'];
 
@@ -78,6 +81,7 @@ export const linesOf = (
   const chosen = { ...presets(input, host), ...tunedSettings(input, creation), ...asked(input) };
   const values = Object.entries({
     ...reservedSettings(input, creation, binaries?.major ?? 0, chosen),
+    ...(wantsStatistics(input, creation) && { [utilityTracking]: 'off' }),
     ...chosen,
     ...(!binaries?.lacksStatistics && statisticsSettings(input, creation, chosen)),
   });

@@ -11,3 +11,22 @@ export const userRules = (options: DeclaredOptions, kind: 'host' | 'hostssl'): r
     ]);
 
 export const isUserRule = (rule: string): boolean => /^(local|host\w*) \S+ "/.test(rule);
+
+/**
+ * Adds the rules of users that are no longer declared. Their roles stay, and would otherwise log in from anywhere. `written`: the
+ * agent's last rules, but for those that a person has deleted since.
+ */
+export const withFormerUsers = (
+  { users = {} }: DeclaredOptions,
+  rules: readonly string[],
+  written: readonly string[],
+): readonly string[] => {
+  const at = rules.findIndex((rule) => /^host\w* all all /.test(rule));
+  const kind = rules[at]?.split(' ')[0];
+  const former = written.flatMap((rule) => {
+    const name = /^host\w* all "(.+)" /.exec(rule)?.[1];
+    if (name === undefined || Object.hasOwn(users, name)) return [];
+    return rule.endsWith(' reject') ? rule : rule.replace(/^\w+/, `${kind}`);
+  });
+  return rules.toSpliced(at, 0, ...former);
+};

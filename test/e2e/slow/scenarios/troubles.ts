@@ -227,7 +227,8 @@ export const describeTroubles = ({ yaml, ...options }: Troubles): void => {
     expect((await look('queries --limit=1000')).stdout).toMatch(/WHERE `?email`? = /);
     expect((await look(`sessions --end=${(await chainOn(primary))[0]?.id} --yes`)).code).toBe(77);
     const whole = await operate(primary, 'queries --limit=1000 --whole');
-    expect(whole).toContain('CREATE TABLE');
+    // PostgreSQL would keep any password in a utility statement.
+    expect(whole.includes('CREATE TABLE')).toBe(!isPostgresql);
     expect(whole).not.toMatch(/SCRAM-SHA-256|pg_stat_replication|processlist/i);
     for (const host of cluster.hosts)
       expect(await host.journal('hostkeel.service')).not.toContain('FROM orders');

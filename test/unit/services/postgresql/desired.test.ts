@@ -151,3 +151,45 @@ describe('rules of pg_hba.conf', () => {
     expect(sample.texts.hba).toBe(hba);
   });
 });
+
+describe('the limits of a user that is no longer declared', () => {
+  const limited = { users: { app: { allow: ['192.0.2.0/24'], require_tls: true } } };
+  const rulesOf = ({ texts }: Sample) => texts.hba?.match(/^.*"app".*$/gm) ?? [];
+
+  it.each(['ignore', 'correct'])('stay with drift: %s, because its role does', (drift) => {
+    const sample = running({ ...limited, drift });
+    const { hba } = sample.texts;
+    sample.cycle({ drift });
+    expect([sample.cycle({ drift }), sample.texts.hba]).toEqual([[], hba]);
+  });
+
+  it('admit nobody without TLS once that is required', () => {
+    const sample = running({ users: { app: { allow: ['192.0.2.0/24'] } } });
+    sample.cycle({ tls: 'require' });
+    expect(rulesOf(sample)).toEqual([
+      'hostssl all "app" 192.0.2.0/24 scram-sha-256',
+      'host all "app" all reject',
+    ]);
+  });
+
+  it('go when it is declared without them', () => {
+    const sample = running(limited);
+    sample.cycle({});
+    sample.cycle({ users: { app: {} } });
+    expect(rulesOf(sample)).toEqual([]);
+  });
+
+  it('can be deleted', () => {
+    const sample = running(limited);
+    sample.cycle({});
+    sample.texts.hba = `${sample.texts.hba}`.replaceAll(/^.*"app".*\n/gm, '');
+    expect([sample.cycle({}), rulesOf(sample)]).toEqual([['reload'], []]);
+  });
+});
+
+it('keeps utility statements out of the statistics of a running server, by a reload', () => {
+  const options = { settings: { shared_preload_libraries: 'pg_stat_statements' } };
+  const sample = running(options);
+  expect(sample.cycle({ ...options, statistics: true })).toEqual(['settings', 'reload']);
+  expect(sample.texts.settings).toContain("pg_stat_statements.track_utility = 'off'");
+});
