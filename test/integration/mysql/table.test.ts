@@ -77,6 +77,47 @@ it.each(dialects)(
   600_000,
 );
 
+it.each(dialects)(
+  'lets no write of %s into a restored table that lacks its triggers or foreign keys',
+  async (dialect) => {
+    const { server, done, backUp, ask } = await backed(undefined, undefined, dialect);
+    await server.query([
+      ...[
+        'CREATE DATABASE shop',
+        'USE shop',
+        'CREATE TABLE people (id INT PRIMARY KEY)',
+        'INSERT INTO people VALUES (1)',
+      ],
+      `CREATE TABLE orders (id INT AUTO_INCREMENT PRIMARY KEY, who INT CHECK (who > 0), follows INT, marked INT,
+        FOREIGN KEY (who) REFERENCES people (id), FOREIGN KEY (follows) REFERENCES orders (id))`,
+      'CREATE TABLE items (of_order INT, FOREIGN KEY (of_order) REFERENCES orders (id))',
+      'CREATE TRIGGER shop.marking BEFORE INSERT ON shop.orders FOR EACH ROW SET NEW.marked = 1',
+    ]);
+    await backUp();
+    const definitions = async () => [
+      await ask('SHOW CREATE TABLE shop.orders'),
+      await ask('SHOW CREATE TABLE shop.items'),
+    ];
+    const shape = async () => JSON.stringify(await definitions()).replace(/ AUTO_INCREMENT=\d+/, '');
+    const before = await shape();
+    let isOver = false;
+    // The second person does not exist.
+    const writers = [1, 1, 2, 2].map(async (who) => {
+      const inserts = Array.from(
+        { length: who === 1 ? 20 : 1 },
+        () => `INSERT INTO shop.orders (who) VALUES (${who})`,
+      );
+      while (!isOver) await server.query(inserts).catch(() => undefined);
+    });
+    await done('restore', '--table', 'shop.orders', '--table', 'shop.items', '--replace', '--yes');
+    isOver = true;
+    await Promise.all(writers);
+    expect(await ask('SELECT DISTINCT who, marked FROM shop.orders')).toEqual([{ who: 1, marked: 1 }]);
+    expect(await shape()).toBe(before);
+  },
+  600_000,
+);
+
 it('refuses a replacement that would lose a key or a trigger, keeps the counter, and lets readers pass while it waits', async () => {
   const { agent, server, askLive, backUp, ask } = await backed();
   await askLive(

@@ -99,20 +99,27 @@ export const foreignKeysAround = async (ask: Session, name: TableName): Promise<
 export const isAmong = (names: readonly TableName[], table: TableName): boolean =>
   names.some((name) => sqlName(name) === sqlName(table));
 
-/** The foreign keys of other tables that point at these. They would follow a table when it is renamed. */
+/** The foreign keys that point at this table, except those of the tables `without`. They would follow it when it is renamed. */
 export const referencesTo = async (
   ask: Session,
-  names: readonly TableName[],
+  name: TableName,
+  without: readonly TableName[],
 ): Promise<readonly Attachment[]> => {
   const found: Attachment[] = [];
-  for (const name of names)
-    for (const { id, child } of await foreignKeysAround(ask, name)) {
-      if (isAmong(names, child)) continue;
-      const all = constraintsIn(await printedLines(ask, child), child, 'mariadb');
-      found.push(...all.filter(({ what }) => what === `foreign key ${id}`));
-    }
+  for (const { id, child } of await foreignKeysAround(ask, name)) {
+    if (isAmong(without, child)) continue;
+    const all = constraintsIn(await printedLines(ask, child), child, 'mariadb');
+    found.push(...all.filter(({ what }) => what === `foreign key ${id}`));
+  }
   return found;
 };
+
+/** A foreign key of `referencesTo`, as one that points at `to`, which is in the same database as its parent. */
+export const pointedAt = (statement: string, to: TableName): string =>
+  statement.replace(
+    /\) REFERENCES (`(?:[^`]|``)+`\.)?`(?:[^`]|``)+` \(/,
+    () => `) REFERENCES ${sqlName(to)} (`,
+  );
 
 /** For FROM; undefined if there is no such table. The hint changes no plan, but fails if the owner has put a view there meanwhile. */
 const indexedTable = async (ask: Session, name: TableName, alias: string): Promise<string | undefined> => {

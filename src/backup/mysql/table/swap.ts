@@ -7,7 +7,7 @@ import { shellWord } from '../../../lib/shell.ts';
 import { OperatorError } from '../../../model/errors.ts';
 import type { ServerKind } from '../full/kind.ts';
 import type { DialectName } from '../full/manifest.ts';
-import { type Attachment, attachmentsOf, referencesTo } from './attachments.ts';
+import { type Attachment, attachmentsOf, pointedAt, referencesTo } from './attachments.ts';
 import { type Session, sessionOn, showName, sqlName, type TableName, typeOf } from './definition.ts';
 import { counterOf, definitionOf } from './exact-definition.ts';
 
@@ -47,44 +47,74 @@ export const finishByHand = (
 ): string =>
   `fix the cause and finish the replacement, ignoring errors from steps that already ran: ${clients.load[0]} --socket=${shellWord(socket)} --force < ${scriptPath}; then remove that file`;
 
+/** The statements that give the loaded tables their attachments. The private server rewrites them for the working names. */
+const underWorkingNames = async (
+  restored: Session,
+  tables: readonly Replacement[],
+  dialect: DialectName,
+): Promise<readonly string[]> => {
+  await restored(
+    `DROP TABLE IF EXISTS ${tables.map(({ working }) => sqlName(working)).join(', ')}`,
+    `RENAME TABLE ${tables.map(({ name, working }) => `${sqlName(name)} TO ${sqlName(working)}`).join(', ')}`,
+  );
+  const found: Attachment[] = [];
+  for (const { working } of tables)
+    found.push(
+      ...(await attachmentsOf(restored, working, await definitionOf(restored, working, dialect), dialect)),
+    );
+  return found.flatMap(({ create }) => create);
+};
+
 /**
- * Triggers and foreign keys follow a renamed table, so they are dropped before the swap and made again after it. Returns the
- * tables that had a live one.
+ * Triggers and foreign keys follow a renamed table. So they move to the loaded tables before the swap, and no write reaches a restored
+ * table that lacks them. Returns the tables that had a live one.
  */
 export const swapTables = async (
   swap: Swap,
-  live: Session,
+  { restored, live }: { readonly restored: Session; readonly live: Session },
   tables: readonly Replacement[],
 ): Promise<readonly Replacement[]> => {
   const { scriptPath, dialect } = swap;
   const names = tables.map(({ name }) => name);
   const present: Replacement[] = [];
   const former: Attachment[] = [];
+  const references: Attachment[] = [];
+  const repointing: string[] = [];
   for (const table of tables) {
     const { name, working } = table;
     if ((await typeOf(live, name)) === undefined) continue;
     present.push(table);
     former.push(...(await attachmentsOf(live, name, await definitionOf(live, name, dialect), dialect)));
+    for (const reference of await referencesTo(live, name, names)) {
+      references.push(reference);
+      repointing.push(reference.drop, ...reference.create.map((statement) => pointedAt(statement, working)));
+    }
     // Other tables may refer to ids that were given out since.
     const counter = await counterOf(live, name);
     if (counter > (await counterOf(live, working)))
       await live(`ALTER TABLE ${sqlName(working)} AUTO_INCREMENT = ${counter}`);
   }
-  const references = await referencesTo(
-    live,
-    present.map(({ name }) => name),
-  );
   const renames = [
     ...present.map(({ name, aside }) => `${sqlName(name)} TO ${sqlName(aside)}`),
     ...tables.map(({ name, working }) => `${sqlName(working)} TO ${sqlName(name)}`),
   ];
+  const rename = `RENAME TABLE ${renames.join(', ')}`;
+  const floatDefaults = tables.flatMap((table) => table.floatDefaults);
   const statements = [
-    ...[...former, ...references].map(({ drop }) => drop),
-    `RENAME TABLE ${renames.join(', ')}`,
-    ...[...tables.flatMap(({ attachments }) => attachments), ...references].flatMap(({ create }) => create),
-    ...tables.flatMap(({ floatDefaults }) => floatDefaults),
+    ...former.map(({ drop }) => drop),
+    ...(await underWorkingNames(restored, tables, dialect)),
+    ...repointing,
+    rename,
+    ...floatDefaults,
   ];
-  await replaceFile(scriptPath, scriptOf(statements), { mode: 0o600, uid: 0, gid: 0 });
+  // Wherever those have stopped, the tables may have either name. So the script attaches after the swap.
+  const finishing = [
+    ...[...former, ...references].map(({ drop }) => drop),
+    rename,
+    ...[...tables.flatMap(({ attachments }) => attachments), ...references].flatMap(({ create }) => create),
+    ...floatDefaults,
+  ];
+  await replaceFile(scriptPath, scriptOf(finishing), { mode: 0o600, uid: 0, gid: 0 });
   // An interruption must not end this halfway.
   const unstoppable = sessionOn(swap.sql, swap.sockets.live, new AbortController().signal);
   const subject = `${names.map(showName).join(', ')} ${names.length === 1 ? 'is' : 'are'}`;

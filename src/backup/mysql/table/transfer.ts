@@ -158,7 +158,7 @@ export const transferTables = async (transfer: Transfer): Promise<readonly Resto
       orphans: [],
     }));
   }
-  const present = await swapTables(transfer, live, origins);
+  const present = await swapTables(transfer, { restored, live }, origins);
   const done: RestoredTable[] = [];
   for (const [n, origin] of origins.entries()) {
     const told = done.flatMap(({ orphans }) => orphans);
