@@ -62,8 +62,8 @@ export const checkClusterCanRewind = async ({ paths, env, signal }: BackupOption
     if (!rewindReport.anyAge(status, service).rewinds)
       throw new OperatorError(
         'refused',
-        `the agent of ${id} runs an earlier release, or has no backup option`,
-        'give all hosts this release and the same configuration',
+        `the agent of ${id} has no backup option`,
+        'give all hosts the same configuration',
       );
   }
   const { incarnation } = members.value;

@@ -11,7 +11,7 @@ type Dated = z.output<typeof dated>;
 const dated = z.object({ id: z.string(), at: z.number() });
 
 export const backupsReport = declareReport('A member of a PostgreSQL cluster with backups', {
-  backupRepository: field.text('the repository that it archives to; absent in 0.3.0'),
+  backupRepository: field.text('the repository that it archives to'),
   backsUp: field.flag('it is set up to make backups, and its server has restarted with them'),
   awaitsBatches: field.flag(
     'as a standby it keeps WAL until its batch is whole, so the primary may push in parallel',
@@ -39,7 +39,7 @@ export const publishBackups = (
     unprovedBackup: proofs?.failed && { id: proofs.failed.id, at: proofs.failed.at },
   });
 
-/** The member that the primary names for the next backup, and the repository that it archives to. 0.3.0 names none. */
+/** The member that the primary names for the next backup, and the repository that it archives to. */
 export const turnIn = (
   reports: readonly BackupsReport[],
 ): { readonly by: string; readonly location?: string } | undefined => {

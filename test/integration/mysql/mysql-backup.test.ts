@@ -91,6 +91,7 @@ const take = async (signal = never, to = catalog): Promise<Manifest> => {
       dialect: 'mysql',
       stateBefore: state,
       fromWriter: true,
+      server: { variables: {}, plugins: [] },
       tool: 'clone',
     },
     secret,

@@ -24,7 +24,7 @@ async function* whole(): AsyncGenerator<Buffer> {
   yield data;
 }
 
-const taking =
+export const taking =
   (catalog: BackupCatalog) =>
   (
     hours = 0,
@@ -50,6 +50,7 @@ const taking =
         serverVersion: '10.11',
         stateBefore: '0-1-2',
         fromWriter,
+        server: { variables: {}, plugins: [] },
         tool: 'mariadb-backup',
       },
       secret: plain ? undefined : key,

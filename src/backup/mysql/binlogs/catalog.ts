@@ -76,7 +76,7 @@ export interface LogsEnd {
    * history. In another history, the same GTIDs mean other transactions.
    */
   readonly since?: number;
-  /** When this was written, by its host's clock, in ms since 1970. Absent in files of release 0.2.0. */
+  /** When this was written, by its host's clock, in ms since 1970. */
   readonly at?: number;
 }
 

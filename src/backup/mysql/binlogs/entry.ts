@@ -36,7 +36,7 @@ const schema = z.object({
   closed: z.iso.datetime().optional(),
   /** See `LogsEnd.since`. */
   since: z.number().optional(),
-  /** What its statements depend on, as the server was set when it archived the log. Absent in logs of release 0.2.0. */
+  /** What its statements depend on, as the server was set when it archived the log. Absent: as in the backup. */
   server: serverSettingsSchema.optional(),
   /** Uncompressed size. */
   dataBytes: z.int().min(0),

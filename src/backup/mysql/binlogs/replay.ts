@@ -83,7 +83,7 @@ const fetchStep = async (step: Step, path: string, options: Replay) => {
   }
 };
 
-/** Consecutive logs whose servers had the same settings. Logs of release 0.2.0 record none. */
+/** Consecutive logs whose servers had the same settings. */
 const bySettings = (steps: readonly Step[]): readonly (readonly Step[])[] => {
   const runs: Step[][] = [];
   for (const step of steps) {

@@ -31,8 +31,8 @@ const keyOf = (secret: Secret, id: string, salt: string): Promise<Buffer> =>
 const checkOf = (key: Buffer): string => createHmac('sha256', key).update('check').digest('hex').slice(0, 16);
 
 /**
- * Begins the salt wherever the manifest is signed. The key depends on the salt, so such a backup cannot be made to pass for one of
- * release 0.2.0, which signed nothing.
+ * Begins the salt wherever the manifest is signed. The key depends on the salt, so such a backup cannot be made to pass for one
+ * with an unsigned manifest, which still opens.
  */
 const signedMark = '6d616331';
 

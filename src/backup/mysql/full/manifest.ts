@@ -3,7 +3,7 @@ import * as z from 'zod';
 import { parseJson } from '../../../lib/json.ts';
 import { sha256 } from '../../../lib/sha256.ts';
 import { type Signature, signatureIn, signedText } from '../codec/signature.ts';
-import { serverSettingsSchema } from '../servers/server-settings.ts';
+import { type ServerSettings, serverSettingsSchema } from '../servers/server-settings.ts';
 
 const hex = (digits: number) => z.string().regex(new RegExp(`^[0-9a-f]{${digits}}$`));
 
@@ -36,7 +36,7 @@ const schema = z.object({
   stateBefore: z.string(),
   /** The server's lower_case_table_names. With another value, its statements would not find their tables. */
   nameCase: z.int().min(0).max(2).optional(),
-  /** What its data depends on. Absent in backups of release 0.2.0, like `tables` and `stored`. */
+  /** What its data depends on. */
   server: serverSettingsSchema.optional(),
   /** How many tables of each engine it has at least. Absent if tables were dropped or altered meanwhile. */
   tables: z.record(z.string(), z.int()).optional(),
@@ -52,7 +52,15 @@ const schema = z.object({
   ...packing,
 });
 
-export type Manifest = z.output<typeof schema> & { readonly signature?: Signature };
+/** The first manifests have no `server`, and record only one setting. MySQL's data has that in its own option file. */
+const migrated = schema.transform(({ server, ...manifest }) => {
+  const { dialect, nameCase = 0 } = manifest;
+  const variables = dialect === 'mariadb' ? { lower_case_table_names: String(nameCase) } : {};
+  const only: ServerSettings = { variables, plugins: [] };
+  return { ...manifest, server: server ?? only };
+});
+
+export type Manifest = z.output<typeof migrated> & { readonly signature?: Signature };
 export type DialectName = Manifest['dialect'];
 export type Volume = z.output<typeof volume>;
 
@@ -78,7 +86,7 @@ export const encodeManifest = ({ signature: _, ...manifest }: Manifest, key?: Bu
 /** Returns the manifest, or a text that says what is wrong: the file may be from a later release or another program. */
 export const decodeManifest = (text: string, id: string): Manifest | string => {
   const json = parseJson(text);
-  const parsed = schema.safeParse(json);
+  const parsed = migrated.safeParse(json);
   if (!parsed.success) {
     const [issue] = parsed.error.issues;
     return `${manifestName} is damaged or from a later release (${issue?.path.join('.') || 'no JSON object'})`;

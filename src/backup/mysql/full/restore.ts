@@ -46,7 +46,7 @@ export const accept = async (
 ): Promise<void> => {
   const { manifest, signal } = options;
   await kindOf(options).accept(manifest, signal);
-  for (const path of manifest.server === undefined ? [] : keyFilesOf(manifest.server))
+  for (const path of keyFilesOf(manifest.server))
     await access(path).catch(() => {
       throw new OperatorError(
         'unavailable',

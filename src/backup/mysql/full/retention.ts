@@ -19,7 +19,7 @@ export interface RetentionInput {
   readonly now: number;
   /** The id of the backup just made. It is kept, whatever its timestamp. */
   readonly made?: string;
-  /** The id of the backup that was verified last. Release 0.2.0 records no more than that. */
+  /** The id of the backup that was verified last. It may have no result of its own. */
   readonly proved?: string | undefined;
 }
 

@@ -60,7 +60,7 @@ export const readVerifyState = async (
 export const writeLastVerified = (catalog: BackupCatalog, id: string, signal: AbortSignal): Promise<void> =>
   putText(catalog.store, nameOf(catalog, 'proved'), textOf({ id }), signal);
 
-/** The id of the backup that was verified last, by this release or an earlier one. */
+/** The id of the backup that was verified last. */
 export const readLastVerified = async (
   catalog: BackupCatalog,
   signal: AbortSignal,

@@ -172,7 +172,7 @@ const mergeInto = async (
   );
 };
 
-/** Replaces the option file that an archive has brought. `recorded`: absent for copies, and in backups of release 0.2.0. */
+/** Replaces the option file that an archive has brought. `recorded`: absent for copies. */
 export const adoptSettings = (directory: string, recorded?: ServerSettings): Promise<void> =>
   mergeInto(directory, recorded, () => true);
 

@@ -1,14 +1,12 @@
 /** Lists who needs this server's binary logs, and from when on. Pure. */
-import { beganWithData, clusterStatuses } from '../../../cluster/record/epochs.ts';
+import { beganWithData } from '../../../cluster/record/epochs.ts';
 import type { BaseFacts, ProfileInput } from '../../../engine/profile/profile.ts';
 import { lastKnown } from '../../../model/reading.ts';
-import { hasService } from '../../../model/report.ts';
 import { noCloneBecause } from '../datadir/clones.ts';
 import { givesCopies } from '../datadir/copies.ts';
-import { copiesReport } from '../datadir/report.ts';
 import type { Observed } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
-import { archive, backupOn, byHand, othersOf } from './lacking.ts';
+import { archive, backupOn, byHand } from './lacking.ts';
 
 type Input = ProfileInput<MysqlOptions>;
 
@@ -37,31 +35,6 @@ const byJoiners = (observed: Observed): readonly LogNeed[] => {
       remedy: 'fix that, or new members cannot get the data',
     },
   ];
-};
-
-/**
- * Agents of an earlier release take no copies, so their servers replay from the first transaction. So do new hosts with the
- * same agent. An unreachable host may have such an agent.
- */
-const byOlderAgents = (
-  { service, config }: Input,
-  base: BaseFacts,
-  { ownLogs }: Observed,
-): readonly LogNeed[] => {
-  const incarnation = lastKnown(base.members)?.value.incarnation ?? '';
-  const peerStatuses = clusterStatuses(base.peers, config.cluster.name, incarnation);
-  const remedy = 'upgrade that agent before its server is rebuilt or replaced';
-  return othersOf(base).flatMap((instance) => {
-    const status = peerStatuses.find((one) => one.instance === instance);
-    const answers = hasService(status, service);
-    // Once the first log is gone, an unreachable agent is ignored: nothing could be done for it anyway.
-    if (answers ? copiesReport.anyAge(status, service).givesCopies !== undefined : ownLogs === 'cut')
-      return [];
-    const because = answers
-      ? 'it is an older release that cannot receive copies'
-      : 'it does not answer, and may be an older release that cannot receive copies';
-    return [{ whom: `the agent of ${instance}`, because, remedy }];
-  });
 };
 
 /** Until the record says that members get copies of adopted data, they may start blank and read all of its logs. */
@@ -101,6 +74,5 @@ const byLaggards = ({ lacking = {} }: Observed): readonly LogNeed[] =>
 export const logNeeds = (input: Input, base: BaseFacts, observed: Observed): readonly LogNeed[] => [
   ...byAdoption(input, base),
   ...byJoiners(observed),
-  ...byOlderAgents(input, base, observed),
   ...byLaggards(observed),
 ];

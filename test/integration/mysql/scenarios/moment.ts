@@ -135,6 +135,7 @@ export const momentSuite = (servers: Servers): void => {
         serverVersion: version,
         stateBefore: state,
         fromWriter: true,
+        server: { variables: {}, plugins: [] },
         tool: kinds[dialect].tool,
       },
       secret,

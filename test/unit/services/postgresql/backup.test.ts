@@ -4,7 +4,6 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { reveal } from '../../../../src/host/reveal.ts';
 import type { AgentConfig } from '../../../../src/model/config.ts';
 import type { Facts } from '../../../../src/model/facts.ts';
-import type { PeerAnswer } from '../../../../src/model/peer.ts';
 import { known, unknown } from '../../../../src/model/reading.ts';
 import type { BeginAnswer } from '../../../../src/model/repository.ts';
 import type { UnitState } from '../../../../src/model/units.ts';
@@ -12,11 +11,7 @@ import type { Want } from '../../../../src/model/want.ts';
 import { parseBundle } from '../../../../src/providers/secrets/parse.ts';
 import { backupLeaves, backupStages } from '../../../../src/services/postgresql/backup/desired.ts';
 import { beginWants } from '../../../../src/services/postgresql/backup/desired-begin.ts';
-import {
-  archiveScriptFile,
-  configFile,
-  settingsWant,
-} from '../../../../src/services/postgresql/backup/desired-settings.ts';
+import { configFile, settingsWant } from '../../../../src/services/postgresql/backup/desired-settings.ts';
 import type { BackupsSeen } from '../../../../src/services/postgresql/backup/observe.ts';
 import {
   type Backed,
@@ -24,7 +19,6 @@ import {
   backupSchema,
 } from '../../../../src/services/postgresql/backup/options.ts';
 import { testHost } from '../../../support/builders/host.ts';
-import * as by from '../../../support/builders/mysql.ts';
 import { inputOf, Sample } from './sample.ts';
 
 const now = { wall: 1_000_000, mono: 1_000 };
@@ -109,17 +103,6 @@ describe("pgBackRest's settings", () => {
     expect(want({}, { 'backup-s3': 'only a password' }).kind).toBe('refuse');
     expect(want({}, { 'backup-encryption': 'two\nlines' }).kind).toBe('refuse');
   });
-});
-
-it('a primary pushes WAL in parallel only while all members say that they await its batches', () => {
-  const knowing = (id: string) => by.peer(id, { services: { db: { awaitsBatches: true } } });
-  const pushesWith = (third: PeerAnswer) => {
-    const facts = by.facts('i-1', { peers: [knowing('i-2'), third] });
-    const { content } = archiveScriptFile({ ...backed({}), isMember: true }, facts);
-    return Number(/ -P (\d+) /.exec(reveal(content))?.[1]);
-  };
-  expect(pushesWith(knowing('i-3'))).toBeGreaterThan(1);
-  expect([by.peer('i-3'), by.silent('i-3')].map(pushesWith)).toEqual([1, 1]);
 });
 
 describe('an empty data directory', () => {

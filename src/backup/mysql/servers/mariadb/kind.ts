@@ -60,10 +60,8 @@ const fill: ServerKind['fill'] = async (directory, data, { manifest, signal, doi
       'use another backup',
     );
   doing('preparing it');
-  const { server, serverVersion, nameCase = 0 } = manifest;
-  // Release 0.2.0 recorded only this setting.
-  const earlier = { variables: { lower_case_table_names: String(nameCase) }, plugins: [] };
-  const prepare = () => prepareMariadb(directory, server ?? earlier, { share, signal });
+  const { server, serverVersion } = manifest;
+  const prepare = () => prepareMariadb(directory, server, { share, signal });
   if (!isLaterSeries(await version(signal), serverVersion)) {
     await prepare();
     return recoverMariadb(directory, signal);

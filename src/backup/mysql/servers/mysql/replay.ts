@@ -26,7 +26,7 @@ const settings = [
   ...lenientSettings,
   // 8.0 allows a foreign key to any index.
   '--loose-restrict-fk-on-non-standard-key=OFF',
-  // The server cannot create or alter an account whose authentication plugin it lacks, and backups of release 0.2.0 name no
+  // The server cannot create or alter an account whose authentication plugin it lacks, and the first manifests name no
   // plugins. A plugin whose library is missing is skipped.
   ...['--loose-mysql-native-password=ON', '--plugin-load-add=auth_socket.so'],
   // Without the original server's settings, validate_password, as a component or a plugin, would refuse the replay account

@@ -1,5 +1,4 @@
 /** Has one voter make the first backup of a clone or after a rewind, with or without a schedule. Pure. */
-import { rewindReport } from '../../../../cluster/reports/rewind.ts';
 import type { ProfileInput } from '../../../../engine/profile/profile.ts';
 import { serverReport } from '../../../../failover/role/server-report.ts';
 import type { Facts } from '../../../../model/facts.ts';
@@ -40,14 +39,12 @@ const makerOf = (service: string, facts: Facts): string | undefined => {
       instance,
       streams: lagSeconds !== undefined,
       isPrimary: readOnly === false,
-      can: isSelf || rewindReport.anyAge(status, service).backsUpFirst,
     };
   });
   if (!voters.every(({ isPrimary, streams }) => isPrimary || streams)) return undefined;
-  return voters
-    .filter(({ can }) => can)
-    .toSorted((a, b) => Number(a.isPrimary) - Number(b.isPrimary) || (a.instance < b.instance ? -1 : 1))[0]
-    ?.instance;
+  return voters.toSorted(
+    (a, b) => Number(a.isPrimary) - Number(b.isPrimary) || (a.instance < b.instance ? -1 : 1),
+  )[0]?.instance;
 };
 
 export const firstBackupStages = (

@@ -86,6 +86,7 @@ describe('a failed backup leaves no file and no process', () => {
         serverVersion: '10.11',
         stateBefore: '0-1-2',
         fromWriter: false,
+        server: { variables: {}, plugins: [] },
         tool: 'mariadb-backup',
       },
       secret,
