@@ -8,12 +8,16 @@ const target = '/srv/backups';
 
 const diskOf = (bed: Bed): string => join(bed.directory, 'backups');
 
-/** Adds the option to the first service of a file, which is the database. */
-export const withBackups = (yaml: string): string =>
+/** Adds the option to the first service of a file, which is the database. `more`: its further keys, each behind a comma. */
+export const withBackups = (yaml: string, more = ''): string =>
   yaml.replace(
     /( {4}profile: \w+\n)( {4}options:\n)?/,
-    `$1    options:\n      backup: { target: ${target} }\n`,
+    `$1    options:\n      backup: { target: ${target}${more} }\n`,
   );
+
+/** For who counts or times backups: MySQL makes none by itself, and nothing is verified unasked. */
+export const withBackupsByHand = (yaml: string): string =>
+  withBackups(yaml, yaml.includes('profile: postgresql') ? ', verify: never' : ', every: never');
 
 export const createBackupDisk = (bed: Bed): void => {
   mkdirSync(diskOf(bed));

@@ -15,7 +15,7 @@ services:
   mysql:
     profile: mysql
     options:
-      backup: { target: "s3://company-backups/databases", every: 24h, logs: 1m, keep: 14, begin: latest }
+      backup: { target: "s3://company-backups/databases", begin: latest }
       write_probe: {} # I/O on an impaired EBS volume hangs, and never fails.
       databases: [shop]
       users:

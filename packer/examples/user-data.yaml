@@ -24,7 +24,7 @@ write_files:
         mysql:
           profile: mysql
           options:
-            backup: { target: "s3://company-backups/databases", every: 24h, logs: 1m, keep: 14, begin: latest }
+            backup: { target: "s3://company-backups/databases", begin: latest }
             write_probe: {} # I/O on an impaired EBS volume hangs, and never fails.
         orchestrator:
           profile: orchestrator

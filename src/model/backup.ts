@@ -1,4 +1,5 @@
 /** The backup settings from the configuration, and the names and places of backups. */
+import { showDuration } from '../lib/quantity.ts';
 import { sourceBegin } from './source.ts';
 
 export type BackupTarget =
@@ -25,16 +26,21 @@ export interface Schedule {
   readonly at?: number;
 }
 
-export interface BackupSettings {
+/** What the timers do. A job that is absent is done only by hand. */
+export interface Timing {
+  readonly schedule?: Schedule | undefined;
+  /** How often binary logs are stored, ms. */
+  readonly logs?: number | undefined;
+  /** How often the newest backup is restored and checked, ms. */
+  readonly verify?: number | undefined;
+}
+
+export interface BackupSettings extends Timing {
   readonly target: BackupTarget;
-  /** Absent: no valid backup is ever pruned. */
-  readonly keep?: Retention;
-  /** Absent: backups are made only by hand. */
-  readonly schedule?: Schedule;
-  /** How often binary logs are stored, ms; absent: only when a person does it. */
-  readonly logs?: number;
-  /** How often the newest backup is restored and checked, ms. Absent: by the cluster's default. */
-  readonly verify?: number | 'never';
+  /** Absent: what the repository has stored. */
+  readonly keep?: Retention | 'all';
+  /** What the timers do while the default schedule is held back. Absent if the options leave nothing to it. */
+  readonly whileHeld?: Timing;
   /** Automatic restores accept an unencrypted backup, although the secret has a key. */
   readonly acceptsUnencrypted?: boolean;
   /** The backup that a new cluster without data starts from, as `parseBegin` reads it. Absent: it starts empty. */
@@ -75,8 +81,19 @@ export interface ObstaclesSeen {
   readonly found: readonly Obstacle[];
 }
 
-/** How often a new cluster with scheduled backups verifies one, unless `backup.verify` says otherwise; ms. */
-export const defaultVerifyMs = 7 * 24 * 3_600_000;
+const dayMs = 24 * 3_600_000;
+
+/** Without `backup.verify`. */
+export const defaultVerifyMs = 7 * dayMs;
+
+/** Without `backup.keep`, in a repository that a new cluster has begun. Any other keeps all. */
+export const defaultKeep: Retention = { ms: 14 * dayMs };
+
+/** As `backup.keep` is written. */
+export const showKeep = (keep: Retention | undefined): string => {
+  if (keep === undefined) return 'all';
+  return 'count' in keep ? `${keep.count}` : showDuration(keep.ms);
+};
 
 /** `20261224-034100-3fa9c2d1`: when the backup began, and on which host. */
 export const isBackupId = (text: string): boolean => /^\d{8}-\d{6}-[0-9a-f]{8}$/.test(text);

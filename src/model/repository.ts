@@ -14,7 +14,8 @@ export interface Repository {
   readonly incremental?: Schedule;
   /** How often the newest backup is restored and read, ms; absent: only when a person does it. */
   readonly verify?: number;
-  readonly keep?: Retention;
+  /** Absent: what the repository has stored. */
+  readonly keep?: Retention | 'all';
   readonly scratch: string;
   /** The servers of a cluster share it. */
   readonly isShared?: boolean;
@@ -30,6 +31,13 @@ export interface Repository {
     readonly bin?: string | undefined;
   };
 }
+
+/** pgBackRest counts full backups, or whole days. */
+export const retentionOptions = (keep: Repository['keep']): { readonly [name: string]: string } => {
+  if (keep === undefined || keep === 'all') return {};
+  const [type, value] = 'count' in keep ? ['count', keep.count] : ['time', Math.ceil(keep.ms / 86_400_000)];
+  return { 'repo1-retention-full-type': type, 'repo1-retention-full': `${Math.min(value, 9_999_999)}` };
+};
 
 export const repositoryFolderOf = (name: string): string => `pgbackrest/${name}/repo1`;
 

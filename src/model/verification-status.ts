@@ -15,7 +15,13 @@ export interface VerificationJobStatus {
   /** The backup that this host is restoring, and where. It stays set if the run was killed. */
   readonly proving?: { readonly id: string; readonly at: number; readonly scratch: string };
   /** The last backup whose test restore failed on this host, if none has succeeded since. */
-  readonly failed?: { readonly id: string; readonly at: number; readonly because: string };
+  readonly failed?: {
+    readonly id: string;
+    readonly at: number;
+    readonly because: string;
+    /** This host lacks something, such as room. That says nothing about the backup. */
+    readonly isUnfit?: true;
+  };
   /** The last check of the target failed. */
   readonly unseen?: { readonly at: number; readonly because: string };
   /** This host leaves test restores to other hosts until this time. */

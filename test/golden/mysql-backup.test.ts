@@ -37,8 +37,8 @@ describe('the timer of backups', () => {
       );
       if (file?.kind !== 'file') throw new Error(`no ${end}`);
       await expect(describeText(file.content)).toMatchFileSnapshot(`mysql/hostkeel-logs.golden.${end}`);
-      expect(stageOf({ every: '24h' }, {}, 'mysql/logs')).toBeUndefined();
-      expect(told(stageOf({}, { hasLogTimer: true }, 'mysql/logs')?.wants ?? [])).toContain(
+      expect(stageOf({ logs: 'never' }, {}, 'mysql/logs')).toBeUndefined();
+      expect(told(stageOf({ logs: 'never' }, { hasLogTimer: true }, 'mysql/logs')?.wants ?? [])).toContain(
         'absent /etc/systemd/system/hostkeel-logs.timer',
       );
     },
@@ -52,20 +52,22 @@ describe('the timer of backups', () => {
       );
       if (file?.kind !== 'file') throw new Error(`no ${end}`);
       await expect(describeText(file.content)).toMatchFileSnapshot(`mysql/hostkeel-proof.golden.${end}`);
-      expect(stageOf({ every: '24h' }, {}, 'mysql/proofs')).toBeUndefined();
-      expect(told(stageOf({}, { hasProofTimer: true }, 'mysql/proofs')?.wants ?? [])).toContain(
-        'absent /etc/systemd/system/hostkeel-proof.timer',
-      );
+      expect(stageOf({ verify: 'never' }, {}, 'mysql/proofs')).toBeUndefined();
+      expect(
+        told(stageOf({ verify: 'never' }, { hasProofTimer: true }, 'mysql/proofs')?.wants ?? []),
+      ).toContain('absent /etc/systemd/system/hostkeel-proof.timer');
     },
   );
 
-  it('is there only where backups are asked for', () => {
-    expect(stageOf({})).toBeUndefined();
-    expect(stageOf({ every: '24h' })?.required).toBe(false);
+  it('comes with a target, like the other two, and every: never turns all three off', () => {
+    const stages = (backup: JsonObject) =>
+      ['backups', 'logs', 'proofs'].map((name) => stageOf(backup, {}, `mysql/${name}`)?.required);
+    expect(stages({})).toEqual([false, false, false]);
+    expect(stages({ every: 'never' })).toEqual([undefined, undefined, undefined]);
   });
 
-  it('is stopped and removed from systemd when the option is removed', () => {
-    const stage = stageOf({}, { hasBackupTimer: true });
+  it('is stopped and removed from systemd when it is turned off', () => {
+    const stage = stageOf({ every: 'never' }, { hasBackupTimer: true });
     if (stage === undefined) throw new Error('nothing is removed');
     const paths = ['service', 'timer'].map((end) => `/etc/systemd/system/hostkeel-backup.${end}`);
     expect(told(stage.wants)).toEqual([

@@ -146,7 +146,7 @@ describe('MySQL', { timeout }, () => {
     const before = await inventory(reader);
     await reader.type(`./cluster.sh stop
       sed -i 's/heartbeat_timeout = 3600/heartbeat_timeout = 1800/; s/wo_version = 1/wo_version = 2/' modules/cluster/*.tf
-      sed -i 's/keep: 14/keep: 30/' agent.yaml`);
+      sed -i 's/begin: latest/keep: 30, &/' agent.yaml`);
     const edits = '-var instance_type=r7i.xlarge -var data_gb=400 -var image=ami-0d1a6e8f2b7c94a02';
     const { updated, ...harm } = await changesOf(reader, `apply -auto-approve ${edits}`);
     expect(harm).toEqual({ errors: [], destroyed: [] });

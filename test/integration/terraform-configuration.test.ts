@@ -153,7 +153,7 @@ describe('the stored configuration', { timeout: 600_000 }, () => {
     expect((await apply()).errors).toEqual([]);
     expect(await stored()).not.toContain('managed_by');
     expect(Object.keys(await hostFiles())).toContain('50-notify.yaml');
-    const Value = (await stored()).replace('keep: 14', 'keep: 30');
+    const Value = (await stored()).replace('begin: latest', 'begin: latest alone');
     await clientsOf(reader).ssm.putParameter({
       Name: '/hostkeel-config/billing.agent',
       Type: 'String',

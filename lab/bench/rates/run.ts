@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ensurePackages } from '../../apt.ts';
-import { createBackupDisk, mountBackupDisk, withBackups } from '../../bed/backup-disk.ts';
+import { createBackupDisk, mountBackupDisk, withBackupsByHand } from '../../bed/backup-disk.ts';
 import { processesOfUnit } from '../../bed/cgroup.ts';
 import { type Host, step } from '../../bed/index.ts';
 import { must } from '../../bed/run.ts';
@@ -52,8 +52,8 @@ interface Stage {
 
 const yamlOf = ({ name }: Database): string =>
   name === 'postgresql'
-    ? withBackups(postgresqlYaml)
-    : withBackups(withoutOrchestrator(agentYaml)).replace('backup: { ', `$&scratch: ${spare}, `);
+    ? withBackupsByHand(postgresqlYaml)
+    : withBackupsByHand(withoutOrchestrator(agentYaml)).replace('backup: { ', `$&scratch: ${spare}, `);
 
 const form = async (cluster: Cluster, { name, title, setup }: Database, gigabytes: number) => {
   const { bed, aws, hosts } = cluster;

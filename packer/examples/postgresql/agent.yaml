@@ -16,7 +16,7 @@ services:
     profile: postgresql
     options:
       replication: true
-      backup: { target: "s3://company-backups/databases", keep: 14, begin: latest }
+      backup: { target: "s3://company-backups/databases", begin: latest }
       database: shop
       secret_key: shop
       users:

@@ -22,4 +22,4 @@ write_files:
           options:
             replication: true
             database: shop
-            backup: { target: "s3://company-backups/databases", keep: 14, begin: latest }
+            backup: { target: "s3://company-backups/databases", begin: latest }

@@ -24,6 +24,7 @@ const stanzaSchema = z.object({
       type: z.string(),
       database,
       error: z.boolean().optional(),
+      annotation: z.record(z.string(), z.string()).nullish(),
       archive: z.object({ stop: z.string() }),
       lsn: z.object({ stop: z.string() }).optional(),
       timestamp: z.object({ start: z.number(), stop: z.number() }),
@@ -31,6 +32,8 @@ const stanzaSchema = z.object({
     }),
   ),
 });
+
+export const keepAnnotation = 'hostkeel-keep';
 
 export interface Stored {
   readonly id: string;
@@ -43,6 +46,8 @@ export interface Stored {
   readonly timeline: number;
   /** The newest WAL segment that is archived of the same database. Those of a batch count once it is whole. */
   readonly lastSegment: string | undefined;
+  /** It was made under the default retention. */
+  readonly hasDefaultKeep?: true;
   readonly line: BackupLine;
 }
 
@@ -89,7 +94,8 @@ export const parseRepositoryInfo = (
     };
     const lastSegment = archive.find((known) => known.database.id === one.database.id)?.max ?? undefined;
     const timeline = timelineOf(one.archive.stop);
-    return { id, isFull: type === 'full', began, ended, version, timeline, lastSegment, line };
+    const keeps = one.annotation?.[keepAnnotation] !== undefined && ({ hasDefaultKeep: true } as const);
+    return { id, isFull: type === 'full', began, ended, version, timeline, lastSegment, ...keeps, line };
   });
   const archiveId = archive.at(-1)?.id;
   return {

@@ -14,6 +14,7 @@ import {
   type Stored,
   timelineOf,
 } from './catalog.ts';
+import { retentionArguments } from './retention.ts';
 import { historyName, lastRestoredIn, leadsTo, parseHistory } from './timelines.ts';
 import { ask, pgbackrest, type Socket, type Work } from './tool.ts';
 
@@ -89,28 +90,6 @@ export const openRepositoryCatalog = async (work: Work): Promise<RepositoryCatal
   return readRepositoryCatalog(work);
 };
 
-/**
- * Options that keep the last verified backup, and all after it, beyond `keep`. Only with `verify`: otherwise one verification by
- * hand would keep everything for good.
- */
-export const sparing = (
-  { keep, verify }: Pick<Repository, 'keep' | 'verify'>,
-  { backups }: RepositoryCatalog,
-  {
-    kind,
-    verified,
-    now,
-  }: { readonly kind: Kind; readonly verified: string | undefined; readonly now: number },
-): readonly string[] => {
-  const fulls = backups.filter(({ isFull }) => isFull);
-  // The label of an incremental backup begins with that of its full one.
-  const own = fulls.findIndex(({ id }) => verified?.startsWith(id));
-  if (keep === undefined || verify === undefined || own < 0) return [];
-  const count = fulls.length - own + (kind === 'full' ? 1 : 0);
-  const isAtRisk = 'count' in keep ? count > keep.count : now - (fulls[own + 1]?.ended ?? now) >= keep.ms;
-  return isAtRisk ? ['--repo1-retention-full-type=count', `--repo1-retention-full=${count}`] : [];
-};
-
 /** A gp3 volume's, in bytes a second. */
 const usualRate = 125e6;
 
@@ -152,7 +131,7 @@ export const takeBackup = async (
     ...(await waitForWal(work)),
     ...(await inBlocks(work)),
     ...(primary.length === 0 ? [] : ['--backup-standby', ...primary]),
-    ...sparing(work.repository, before, { kind, verified, now: Date.now() }),
+    ...(await retentionArguments(work, before, { kind, verified, now: Date.now() })),
   );
   return readRepositoryCatalog(work);
 };

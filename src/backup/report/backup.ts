@@ -74,6 +74,8 @@ export interface BackupReport {
   readonly service?: string;
   /** For `list`: the current incarnation. */
   readonly incarnation?: string;
+  /** For `list`: the retention in force, as `backup.keep` is written. */
+  readonly keep?: string;
   /** The newest comes last. For `now` and `verify`: only the backup in question. */
   readonly backups: readonly BackupLine[];
   /** For `now`: ids of the old backups that were removed. */

@@ -60,7 +60,7 @@ const bucketOf = (
       : [folderOf(cluster), logFolderOf(cluster)];
   const folders = own.map((folder) => [found.prefix, folder].filter((part) => part !== '').join('/'));
   // pgBackRest removes files of its own even when it keeps every backup.
-  return [{ name: found.bucket, folders, removes: backup === undefined || backup.keep !== undefined }];
+  return [{ name: found.bucket, folders, removes: backup?.keep !== 'all' }];
 };
 
 const sourceBucketOf = ({ name }: BoundService, config: Json): readonly Bucket[] => {

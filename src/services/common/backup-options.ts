@@ -24,14 +24,13 @@ export const described = {
     wanted: 'the address of an S3 server that is not AWS, such as https://minio.example:9000',
     example: 'https://placeholder',
   },
-  keep: { wanted: 'how many backups (14), or for how long (30d, at least 1h)', example: 14 },
+  keep: { wanted: 'how many backups (14), for how long (30d, at least 1h), or all', example: 14 },
   every: {
     wanted:
       'a duration of at least 1h, such as 24h, or a five-field cron expression with runs at least 1h apart, such as "30 2 * * *"',
     example: '24h',
   },
   logs: { wanted: 'a duration from 1m to 1h', example: '1m' },
-  verify: { wanted: 'a duration of at least 1d, such as 7d', example: '7d' },
   scratch: { wanted: `the absolute path of a directory, or ${dataVolume}`, example: '/placeholder' },
   at: { wanted: 'a time of day in UTC, such as "02:30"', example: '02:30' },
   begin: {
@@ -70,11 +69,18 @@ export const isBelow = (path: string, top: string): boolean => `${path}/`.starts
 
 export const keepOption = parsed(
   'text or number',
-  { ...described.keep, description: `${described.keep.wanted}; absent: none is removed` },
-  retention,
+  {
+    ...described.keep,
+    description: `${described.keep.wanted}; absent: 14d in a repository that a new cluster has begun, else all`,
+  },
+  (value) => (value === 'all' ? value : retention(value)),
 ).optional();
 
-export const verifyInterval = (value: string): number | undefined => {
+/** Also takes the word that turns a job off. */
+export const orNever = <T>(parse: (value: string) => T | undefined) =>
+  text<T | 'never'>((value) => (value === 'never' ? value : parse(value)));
+
+const verifyInterval = (value: string): number | undefined => {
   const ms = parseDuration(value) ?? 0;
   return ms < day ? undefined : ms;
 };
@@ -82,9 +88,9 @@ export const verifyInterval = (value: string): number | undefined => {
 export const verifyOption = parsed(
   'text',
   {
-    ...described.verify,
-    description:
-      'how often the newest backup is verified by a test restore, such as 7d; absent: only by hand',
+    wanted: 'a duration of at least 1d, such as 7d, or never',
+    example: '7d',
+    description: 'how often the newest backup is verified by a test restore, or never; absent: 7d',
   },
-  text(verifyInterval),
+  orNever(verifyInterval),
 ).optional();

@@ -37,11 +37,13 @@ export interface VerificationCheckInput {
   readonly verify: number;
   /** The earliest time at which this host's timer could have run. */
   readonly began: number;
+  /** When the timer was installed, if no option asks for it. */
+  readonly defaultSince?: number | undefined;
   readonly now: number;
 }
 
 export const verificationVerdict = (
-  { look, verify, began, now }: VerificationCheckInput,
+  { look, verify, began, defaultSince, now }: VerificationCheckInput,
   unit = shared,
 ): CheckVerdict => {
   const expected = `a backup verified at most ${showDuration(verify * late.degraded)} ago`;
@@ -54,14 +56,29 @@ export const verificationVerdict = (
   const age = Math.max(0, now - (proved?.at ?? since));
   const isLate = age >= verify * late.degraded;
   const isBad = isLate || failed !== undefined;
-  const outcome = age >= verify * late.fail ? 'fail' : isBad ? 'degraded' : 'pass';
+  // A verification that nobody asked for degrades no cluster until it has worked once, unless it finds a backup unusable.
+  const hasNotBegun =
+    defaultSince !== undefined &&
+    (proved === undefined || defaultSince - proved.at >= verify * late.degraded) &&
+    (failed === undefined || failed.isUnfit === true);
+  const rated = age >= verify * late.fail ? 'fail' : isBad ? 'degraded' : 'pass';
+  const outcome = hasNotBegun ? 'pass' : rated;
+  const reason = reasonOf(look, now, unit);
   const found = proved === undefined ? 'none verified' : `verified ${showDuration(age)} ago`;
   const good =
     proved === undefined
       ? `verification was enabled ${showDuration(age)} ago`
       : `${proved.id} was restored, and every table read`;
   return {
-    ...say(outcome, found, outcome === 'pass' ? good : reasonOf(look, now, unit)),
+    ...say(outcome, found, isBad ? reason : good),
+    ...(hasNotBegun &&
+      isBad && {
+        warning: {
+          kind: 'limits',
+          because: `the backups are not verified: ${reason}`,
+          remedy: 'fix the cause, and run agent backup verify; or set backup.verify: never',
+        },
+      }),
     measure: {
       name: 'backup_proved_age_seconds',
       help: 'Time since a backup was last restored and checked; -1 when none was.',

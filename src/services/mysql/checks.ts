@@ -132,7 +132,7 @@ export const check = (
       ...tlsVerdicts(tlsStateOf(input, base, observed), base.at.wall),
       ...contentVerdicts(observed, role),
       diskVerdict(observed.datadir, input.options.datadir, hold && describeHold(hold, base.at.wall)),
-      ...(await checkBackups(input.options, ports.files, base.at, lastKnown(base.roles)?.value)),
+      ...(await checkBackups(input.options, ports.files, base)),
     ];
   });
 

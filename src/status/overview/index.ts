@@ -26,6 +26,7 @@ import {
 } from './input.ts';
 import { leftBehind } from './leftovers.ts';
 import { maintenanceOf, maintenanceRemark } from './maintenance.ts';
+import { noBackupsRemarks } from './no-backups.ts';
 import { type HostProblem, hostProblemsOf, quorumProblems, stateOf } from './problems.ts';
 import { evaluatePulsar } from './pulsar/index.ts';
 import { pulsarProfiles } from './pulsar/servers.ts';
@@ -221,7 +222,7 @@ const aloneOverview = (
 ): Overview => {
   const { facts, own } = input;
   const { problems: left, remarks: kept = [] } = leftBehind(input.records, input.profiles);
-  const remarks = [...kept, ...oldImageRemarks(input, [host])];
+  const remarks = [...kept, ...noBackupsRemarks(input), ...oldImageRemarks(input, [host])];
   const unread = Object.entries({ 'the group': facts.members, 'the secret': facts.secrets }).flatMap(
     ([what, reading]): readonly Problem[] =>
       reading.kind === 'unknown'
@@ -300,6 +301,7 @@ const evaluate = (input: OverviewInput, hosts: readonly Host[]): Overview => {
     ...maintenance.map((restart) => withNames(maintenanceRemark(input, restart), names)),
     ...(evaluation.remarks ?? []).map((remark) => withNames(remark, names)),
     ...kept,
+    ...noBackupsRemarks(input),
     ...oldImageRemarks(input, hosts),
   ];
   const warnings = [

@@ -35,7 +35,7 @@ afterAll(disk.remove);
 it('forms a cluster whose replicas, backups and binary logs have only masked rows, and leaves the bucket as it was', async () => {
   const { hosts, aws } = world.cluster;
   const clone = { ...place, endpoint: world.s3.endpoint, to: world.moment, sql: task };
-  const all = { ...options, backup: { target: '/srv/backups' }, clone };
+  const all = { ...options, backup: { target: '/srv/backups', every: 'never' }, clone };
   const lines = Object.entries(all).map(([key, value]) => `      ${key}: ${JSON.stringify(value)}\n`);
   await aws.world.rotateSecret(secretName, cloneSecret);
   for (const host of hosts) {

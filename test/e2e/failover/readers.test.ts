@@ -21,7 +21,10 @@ import { forClusters } from '../../../lab/image/baked.ts';
 const yaml = hurriedReplacingYaml
   .replace(' cycle: 5s', ' cycle: 10s')
   .replace('expected: 3\n', 'expected: 3\n  read_replicas: true\n  delayed_replica: 1h\n')
-  .replace('profile: mysql\n', 'profile: mysql\n    options:\n      backup: { target: /var/backups }\n');
+  .replace(
+    'profile: mysql\n',
+    'profile: mysql\n    options:\n      backup: { target: /var/backups, every: never }\n',
+  );
 
 const longMs = 240_000;
 

@@ -10,6 +10,7 @@ import {
   backupTarget,
   beginJourney,
   endJourney,
+  firstBackup,
   form,
   life,
   nextMoment,
@@ -20,7 +21,7 @@ import { patiently } from '../../support/postgresql/cluster.ts';
 
 const options = `    options:
       databases: [shop]
-      backup: { target: ${backupTarget} }
+      backup: { target: ${backupTarget}, verify: never }
 `;
 const yaml = hurried(
   agentYaml.replace('profile: mysql\n', `$&${options}`),
@@ -42,8 +43,8 @@ const untilAllHaveOrders = () =>
 
 step('three blank hosts form a cluster, and back it up', async () => {
   await form();
-  const [primary, one] = await roles();
-  await operate(one, 'backup now');
+  await firstBackup();
+  const [primary] = await roles();
   await sql(
     primary,
     'CREATE TABLE shop.orders (id INT PRIMARY KEY) SELECT seq AS id FROM shop.seq_1_to_20000',

@@ -18,6 +18,7 @@ import {
   beginJourney,
   configure,
   endJourney,
+  firstBackup,
   form,
   life,
   nextMoment,
@@ -76,6 +77,7 @@ let filled = '';
 step('three blank hosts form a lossless cluster with TLS', async () => {
   expect(await createZone(life.cluster.aws.world.clients, 'orders.internal')).toBe(hostedZone);
   await form();
+  await firstBackup();
   const [primary, one] = await roles();
   await untilAnswered(one, ['status'], 0, `${primary.name} takes the writes, 2 of 2 replicas stream`);
   expect(await sql(primary, "SHOW STATUS LIKE 'Rpl_semi_sync_master_clients'")).toMatch(/\t2$/);

@@ -10,7 +10,15 @@ import { typeRemedy, untilBroken } from '../../support/failover/premises.ts';
 import { dataOf } from '../../support/failover/waiting-commit.ts';
 import { statusSaying, typeRemedyOn } from '../../support/forecasts-on-hosts.ts';
 import { sendsToCloudWatch } from '../../support/journey/cloudwatch.ts';
-import { backupTarget, beginJourney, endJourney, form, life, roles } from '../../support/journey/database.ts';
+import {
+  backupTarget,
+  beginJourney,
+  endJourney,
+  firstBackup,
+  form,
+  life,
+  roles,
+} from '../../support/journey/database.ts';
 import { expectRolledOut, rollOut } from '../../support/journey/new-image.ts';
 import { showsTheLoad } from '../../support/journey/queries.ts';
 import { findsTheBlocker } from '../../support/journey/sessions.ts';
@@ -26,6 +34,11 @@ step('three blank hosts form a cluster', async () => {
   const [primary, one] = await roles();
   expect(await sql(primary, 'SELECT @@version_comment')).not.toMatch(/mariadb/i);
   await untilAnswered(one, ['status'], 0, '2 of 2 replicas stream');
+});
+
+step('a replica makes a backup by itself, which restores', async () => {
+  const id = await firstBackup();
+  expect(await operate((await roles())[1], 'backup verify')).toContain(id);
 });
 
 step('status withdraws a promise and foretells a stop, until their remedies are typed', async () => {
@@ -58,12 +71,6 @@ step('an operator gives every host a new image, with one switchover and no copy'
 step('the hosts send their metrics to CloudWatch', () =>
   sendsToCloudWatch(life.cluster, life.hosts, ['Writable', 'ReplicaLag', 'ConnectionsUsed']),
 );
-
-step('a replica makes a backup, which restores', async () => {
-  const [, one] = await roles();
-  const [, id = 'none'] = /backup (\S+) is in/.exec(await operate(one, 'backup now')) ?? [];
-  expect(await operate(one, 'backup verify')).toContain(id);
-});
 
 step('a primary that is cut off is fenced, replaced and locked out, and rejoins without a copy', async () => {
   const [old, ...replicas] = await roles();

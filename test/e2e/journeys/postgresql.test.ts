@@ -157,6 +157,10 @@ step('the timers make a backup, which restores', async () => {
   const id = (await stored())[0]?.id ?? 'none';
   await untilAnswered(primary, ['backup', 'verify', id], 0, id);
   expect(await operate(primary, 'backup list')).toMatch(new RegExp(`^${id} +full .* verified`, 'm'));
+  await primary.run(['systemctl', 'is-active', 'hostkeel-db.proof.timer']);
+  expect(JSON.parse(await primary.run(['agent', 'backup', 'list', '--format=json']))).toMatchObject({
+    keep: '14d',
+  });
   expect((await agent(primary, 'doctor')).stdout).toMatch(/backups of db .*: \d+ backups?, the newest of/);
 });
 

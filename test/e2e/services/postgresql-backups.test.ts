@@ -47,7 +47,7 @@ describe.for(targets)('backups in $kind', ({ kind, place }) => {
       options: {
         database: 'shop',
         settings: { shared_preload_libraries: 'pg_stat_statements' },
-        backup: { ...place, keep: 2, ...more },
+        backup: { ...place, keep: 2, verify: 'never', ...more },
       },
     };
     const config = {

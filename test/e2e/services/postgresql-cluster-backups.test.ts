@@ -68,7 +68,7 @@ const untilBlocked = (host: Host) =>
   vi.waitFor(() => sh(host, 'grep -qs -e wait_for_partner -e fifo_open /proc/[0-9]*/wchan'), patiently);
 /** A new repository makes a backup due. */
 const named = (name: string) =>
-  yaml.replace('backup: {', `backup: { name: ${name},`).replace('verify: 7d, ', '');
+  yaml.replace('backup: {', `backup: { name: ${name},`).replace('verify: 7d', 'verify: never');
 
 /** The replicas restart by themselves, and the primary after a switchover. */
 const changeArchiveMode = async (text: string, mode: string): Promise<Host> => {

@@ -6,7 +6,7 @@ import { backupTarget, beginJourney, endJourney, form, life, roles } from '../..
 import { operateFromAfar, pauseFromAfar } from '../../support/journey/from-afar.ts';
 import { operate } from '../../support/journey/steps.ts';
 
-const options = `profile: mysql\n    options:\n      backup: { target: ${backupTarget} }\n`;
+const options = `profile: mysql\n    options:\n      backup: { target: ${backupTarget}, every: never }\n`;
 const yaml = hurried(withoutOrchestrator(agentYaml.replace('profile: mysql\n', options)));
 
 const step = beginJourney({ name: 'anywhere-maria', server: 'mariadb', yaml });

@@ -20,7 +20,7 @@ const commands =
     .replaceAll(/```.*?```/gs, '')
     .match(/^ {4}\S.*/gm) ?? [];
 
-const options = '{ backup: { target: /srv/backups, logs: 1m } }';
+const options = '{ backup: { target: /srv/backups, every: never, logs: 1m } }';
 const yaml = hurried(
   agentYaml.replace('profile: mysql\n', `profile: mysql\n    options: ${options}\n`),
   'discovery: 5s',

@@ -39,7 +39,10 @@ describe.for([
   let hosts: readonly [Host, Host, Host];
 
   beforeAll(async () => {
-    const backed = yaml.replace('options:\n', '$&      backup: { target: /srv/backups, every: 24h }\n');
+    const backed = yaml.replace(
+      'options:\n',
+      '$&      backup: { target: /srv/backups, every: 24h, logs: never, verify: never }\n',
+    );
     cluster = await layCluster({
       name: `notify-${name}`,
       server,
@@ -137,7 +140,7 @@ describe('PostgreSQL without a cluster', { timeout: 600_000 }, () => {
   it('reports its disk, its backups and its outage, and their ends after the agent was killed', async () => {
     const host = fixture.bed.host('p1');
     const receiver = await startReceiver(fixture.bed);
-    const options = { directory: '/srv/disk/db', backup: { target: '/srv/backups' } };
+    const options = { directory: '/srv/disk/db', backup: { target: '/srv/backups', verify: 'never' } };
     const config = {
       secrets: { provider: 'file', credentials: secretPath },
       timing: { cycle: '3s', forming_cycle: '2s' },

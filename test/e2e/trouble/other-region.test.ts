@@ -35,7 +35,10 @@ const yamlOf = (name: string, source?: object): string =>
   hurried(
     agentYaml
       .replace('name: orders', `name: ${name}`)
-      .replace('profile: mysql\n', `$&    options: ${JSON.stringify({ backup: { target }, source })}\n`),
+      .replace(
+        'profile: mysql\n',
+        `$&    options: ${JSON.stringify({ backup: { target, every: 'never' }, source })}\n`,
+      ),
   );
 
 const without = (hosts: readonly Host[], one: Host) => hosts.filter((host) => host !== one);

@@ -7,7 +7,7 @@ import { primaryHostOf, settledCluster, untilStreamed } from '../../../lab/clust
 import type { BackupReport } from '../../../src/backup/report/backup.ts';
 
 // Without a schedule, no timer makes up for a missing backup.
-const options = '{ backup: { target: /srv/backups } }';
+const options = '{ backup: { target: /srv/backups, every: never } }';
 const yaml = hurried(
   agentYaml.replace('profile: mysql\n', `profile: mysql\n    options: ${options}\n`),
   'discovery: 5s',

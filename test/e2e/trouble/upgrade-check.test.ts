@@ -9,7 +9,7 @@ import type { CheckReport } from '../../../src/upgrade/check/report.ts';
 import { askOn, loadSakila, playOdd, sakila } from '../../support/upgrade/schemas.ts';
 
 const options = `$&
-      backup: { target: /srv/backups }
+      backup: { target: /srv/backups, every: never }
       settings: { innodb_buffer_pool_size: 8M }`;
 
 const traps = [

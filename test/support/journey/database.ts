@@ -21,8 +21,9 @@ import { untilConverged } from '../../../lab/cluster/look.ts';
 import { layNewcomer } from '../../../lab/cluster/replace.ts';
 import { sharedDisk } from '../../../lab/cluster/shared-disk.ts';
 import { primaryHostOf } from '../../../lab/cluster/standing.ts';
+import type { BackupReport } from '../../../src/backup/report/backup.ts';
 import { startReceiver, token } from '../monitoring/receiver.ts';
-import { untilWhole } from '../postgresql/cluster.ts';
+import { patiently, untilWhole } from '../postgresql/cluster.ts';
 import { type Step, stepsWith } from './steps.ts';
 
 export const backupTarget = '/srv/backups';
@@ -138,6 +139,22 @@ export const form = async (): Promise<void> => {
     { ...cluster, hosts: [...hosts, newcomer] },
     { clients: 2, betweenMs: 400, watchMs: 250, idle: false },
   );
+};
+
+/** The id of the backup that MySQL's default schedule makes by itself. The logs' timer, which starts it, is not waited for. */
+export const firstBackup = async (): Promise<string> => {
+  const [, one] = await roles();
+  let id: string | undefined;
+  const look = async () => {
+    await Promise.all(life.hosts.map((host) => host.run(['systemctl', 'start', 'hostkeel-logs.service'])));
+    const { backups } = JSON.parse(
+      await one.run(['agent', 'backup', 'list', '--format=json']),
+    ) as BackupReport;
+    id = backups.find(({ problem }) => problem === undefined)?.id;
+    return id;
+  };
+  await expect.poll(look, { ...patiently, interval: 5_000 }).toBeDefined();
+  return id ?? '';
 };
 
 /** For the end of a test file. */

@@ -107,7 +107,7 @@ export const singleClones = (server: ServerName, size: number) => {
     single = await addHost('single', '10.77.0.32');
     await s3.allowReader(configOf(single, 'staging', { clone: place }));
     const federated = server === 'mysql' ? { federated: 'ON' } : { plugin_load_add: 'ha_federatedx' };
-    const backup = { target: place.from, endpoint: s3.endpoint };
+    const backup = { target: place.from, endpoint: s3.endpoint, every: 'never' };
     await configure(
       origin,
       'shop',
@@ -248,7 +248,7 @@ export const singleClones = (server: ServerName, size: number) => {
         {
           clone,
           settings: { ...options.settings, ...federated },
-          backup: { target, endpoint: s3.endpoint, ...more },
+          backup: { target, endpoint: s3.endpoint, every: 'never', ...more },
         },
         originSecret,
       );

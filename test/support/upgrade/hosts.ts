@@ -35,7 +35,7 @@ export const layOldCluster = async (name: string, server: ServerName, yaml: stri
     withBackups: async (host) => {
       await disk.mountOn(host, cluster.aws);
       const settings = server === 'mysql' ? { loose_restrict_fk_on_non_standard_key: 'OFF' } : {};
-      const services = { mysql: { options: { backup: { target }, settings } } };
+      const services = { mysql: { options: { backup: { target, every: 'never' }, settings } } };
       await host.writeFile('/etc/hostkeel/conf.d/backups.yaml', JSON.stringify({ services }));
     },
     down: () => disk.remove().finally(cluster.down),

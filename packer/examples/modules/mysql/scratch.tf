@@ -52,7 +52,7 @@ check "room_for_backups" {
 
 check "room_for_verifications" {
   assert {
-    condition     = var.data_max_gb == null || alltrue([for options in local.moved : try(options.backup.verify, var.engine == "mysql" ? "7d" : "never") == "never"])
-    error_message = "With root_gb = ${local.root_gb}, backups are verified only while the data volume is less than two fifths full, and data_max_gb lets it grow only at four fifths. Leave out root_gb, raise data_gb as the data grows, or turn backup.verify off."
+    condition     = var.data_max_gb == null || alltrue([for options in local.moved : try(options.backup.verify, try(options.backup.every, "") == "never" ? "never" : "7d") == "never"])
+    error_message = "With root_gb = ${local.root_gb}, backups are verified only while the data volume is less than two fifths full, and data_max_gb lets it grow only at four fifths. Leave out root_gb, raise data_gb as the data grows, or set backup.verify: never."
   }
 }

@@ -23,9 +23,10 @@ export const verifyFailed = (
   status: VerificationJobStatus,
   because: string,
   now: number,
+  isUnfit = false,
 ): VerificationJobStatus => ({
   ...verifyPostponed(status),
-  failed: { id: status.proving?.id ?? '', at: now, because },
+  failed: { id: status.proving?.id ?? '', at: now, because, ...(isUnfit && { isUnfit }) },
   rests: now + restMs,
 });
 

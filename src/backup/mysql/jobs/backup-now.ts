@@ -4,7 +4,7 @@ import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { listScratch } from '../../../host/volumes/scratch.ts';
 import { counted } from '../../../lib/style.ts';
-import type { Obstacle } from '../../../model/backup.ts';
+import { defaultKeep, type Obstacle, type Retention, showKeep } from '../../../model/backup.ts';
 import { copyNoteFile } from '../../../model/backup-copy.ts';
 import { backupLock } from '../../../model/backup-status.ts';
 import { OperatorError, ProviderError } from '../../../model/errors.ts';
@@ -28,6 +28,7 @@ import {
   readCatalog,
   restorableManifests,
 } from '../full/catalog.ts';
+import { storedDefaults } from '../full/defaults.ts';
 import { markOf, newId } from '../full/id.ts';
 import { refusePlain } from '../full/key-changes.ts';
 import { serverKinds } from '../full/kinds.ts';
@@ -49,7 +50,7 @@ import {
 } from '../servers/source.ts';
 import { dialectHere, lineOf, lowerOwnPriority, needTools, openTarget, type Target } from './target.ts';
 
-/** The IAM policy lets a host delete only with `keep`, and list binary logs only if it stores them. */
+/** With `keep: all`, the IAM policy lets a host delete nothing. One that was written by hand may lack the binary logs. */
 const unlessDenied = <T>(asked: Promise<T>): Promise<T | undefined> =>
   asked.catch((error: unknown) => {
     if (error instanceof ProviderError && error.fault === 'denied') return undefined;
@@ -71,6 +72,22 @@ const copyPlaceOf = ({ scratch, server }: Target['settings'], dialect: DialectNa
   remedy: copyRemedy,
 });
 
+/** Undefined keeps all. `begins`: a backup is about to be made. A new cluster then stores the default in a repository that is still empty. */
+export const keepOf = async (
+  { settings: { keep }, catalog, incarnationId, isNew }: Target,
+  signal: AbortSignal,
+  begins = false,
+): Promise<Retention | undefined> => {
+  if (keep !== undefined) return keep === 'all' ? undefined : keep;
+  const stored = storedDefaults(catalog, await incarnationId(), signal);
+  if (await stored.hasRetention()) return defaultKeep;
+  // A role store that fails is no reason to go without a backup.
+  if ((await readCatalog(catalog, signal)).length > 0 || !(await isNew().catch(() => false)))
+    return undefined;
+  if (begins) await stored.beginRetention();
+  return defaultKeep;
+};
+
 /** Backs up this host's server, then applies retention. The caller holds the lock. */
 export const makeBackup = async (target: Target, options: NowOptions): Promise<BackupReport> => {
   const { paths, signal, here, unencrypted, onBytes } = options;
@@ -87,6 +104,7 @@ export const makeBackup = async (target: Target, options: NowOptions): Promise<B
     await unlessDenied(
       pruneBackups(catalog, { host, incarnationId, keep: undefined, now: Date.now() }, signal),
     );
+    const keep = await keepOf(target, signal, true);
     await rm(scratch, { recursive: true, force: true });
     await mkdir(scratch, { recursive: true, mode: 0o700 });
     const kind = serverKinds[server.dialect];
@@ -121,7 +139,6 @@ export const makeBackup = async (target: Target, options: NowOptions): Promise<B
         signal,
       });
     const manifest = await withScratch(copyPlaceOf(settings, server.dialect), take);
-    const { keep } = settings;
     const keeping = { host, incarnationId, keep, now: Date.now(), made: manifest.id };
     const removed = keep === undefined ? [] : await pruneBackups(catalog, keeping, signal);
     if (keep !== undefined) await unlessDenied(pruneBinlogs(catalog, incarnationId, signal));
@@ -188,14 +205,15 @@ export const tryTarget = async (
   const present = await incarnationId();
   const places = [catalog, ...(settings.logs === undefined ? [] : [binlogCatalog(catalog.store, present)])];
   const { signal } = options;
+  const keep = await keepOf(target, signal);
   for (const { store, folder } of places) {
     // No backup can have this name.
     const key = `${folder}/doctor`;
     await store.drafts(folder, signal);
     await store.create(key, 'written by agent doctor\n', signal);
     await store.read(key, signal);
-    // Without `keep` this host need not delete. The file then stays, and the next check finds it there.
-    if (settings.keep !== undefined) await store.remove(key, signal);
+    // A host that keeps all need not delete. The file then stays, and the next check finds it there.
+    if (keep !== undefined) await store.remove(key, signal);
   }
   const listing = await readCatalog(catalog, options.signal);
   if (settings.begin !== undefined) await tryLogs(catalog, listing, options.signal);
@@ -254,6 +272,7 @@ export const listBackups = async (options: BackupOptions): Promise<BackupReport>
   return {
     ...report(lines),
     incarnation: own.incarnation,
+    keep: showKeep(await keepOf(target, options.signal)),
     ...more,
     ...(obstacles.length > 0 && { obstacles }),
   };

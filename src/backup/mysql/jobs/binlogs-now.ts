@@ -1,11 +1,13 @@
 /** `agent backup logs`: archives this server's binary logs, starting after the last ones that any host stored. */
 import { setPriority } from 'node:os';
+import type { Lock } from '../../../host/lock/agent.ts';
 import { messageOf } from '../../../lib/message.ts';
+import { again, poll } from '../../../lib/poll.ts';
 import { OperatorError } from '../../../model/errors.ts';
 import type { Secret } from '../../../model/secret.ts';
 import type { BackupOptions } from '../../backups.ts';
 import type { LogsReport } from '../../report/backup-logs.ts';
-import { takeLock, unlessTaken } from '../../runner/job.ts';
+import { holding, takeLock, unlessTaken } from '../../runner/job.ts';
 import { binlogCatalog, hasAllOf, type LogsEnd, writeEnd } from '../binlogs/catalog.ts';
 import { endOf } from '../binlogs/entry.ts';
 import type { Binlogs, LocalLog, LogKind } from '../binlogs/kind.ts';
@@ -169,9 +171,16 @@ export const archiveNewLogs = async (
 /** Allows one run at a time on a host. */
 export const logsLock = 'backup-logs';
 
+/** The timer's run takes the lock every minute, and on most hosts archives nothing. */
+const takeLogsLock = (options: BackupOptions): Promise<Lock> =>
+  poll({ everyMs: 250, withinMs: 60_000, signal: options.signal }, (isOver) => {
+    const take = () => takeLock(options, logsLock);
+    return isOver() ? take() : (unlessTaken(take) ?? again);
+  });
+
 export const storeLogs = async (options: BackupOptions): Promise<LogsReport> => {
   const target = await openTarget(options);
-  const lock = takeLock(options, logsLock);
+  const lock = await takeLogsLock(options);
   try {
     await refuseErrantReplica(target);
     const report = await archiveNewLogs(target, options.signal, { repairs: true });
@@ -191,14 +200,13 @@ export const archiveFirst = async (
   target: Target,
   options: BackupOptions & { readonly doing: (words: string) => void },
 ): Promise<void> => {
-  const lock = unlessTaken(() => takeLock(options, logsLock));
   try {
     await refuseErrantReplica(target);
-    if (lock !== undefined) await archiveNewLogs(target, options.signal, { repairs: true });
+    await holding(await takeLogsLock(options), () =>
+      archiveNewLogs(target, options.signal, { repairs: true }),
+    );
   } catch (error) {
     options.signal.throwIfAborted();
     options.doing(`the newest binary logs of this host are not archived: ${messageOf(error)}`);
-  } finally {
-    lock?.release();
   }
 };

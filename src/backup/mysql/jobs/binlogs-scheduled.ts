@@ -1,11 +1,9 @@
 /** `agent backup logs --due`, which a timer runs on every host. One host stores the new logs; each notes what it saw. */
 
 import { type ArchiveJobStatus, archiveStatusFile } from '../../../model/archive-status.ts';
-import { backupUnit } from '../../../model/backup-status.ts';
 import { ProviderError } from '../../../model/errors.ts';
 import type { BackupOptions } from '../../backups.ts';
 import type { LogsReport } from '../../report/backup-logs.ts';
-import { runTool } from '../../runner/tool.ts';
 import { binlogCatalog, endOfBackup, type LogsEnd } from '../binlogs/catalog.ts';
 import type { Binlogs } from '../binlogs/kind.ts';
 import { afterLogsPoll, failed, isResting, resting, stored } from '../binlogs/notes.ts';
@@ -18,6 +16,7 @@ import { obstaclesHere } from './backup-now.ts';
 import { endHere } from './binlogs-end.ts';
 import { type Gap, gapInArchive, holeOf } from './binlogs-gap.ts';
 import { archiveNewLogs, logsLock } from './binlogs-now.ts';
+import { startBackup } from './default-schedule.ts';
 import { archiveEligibility } from './eligibility.ts';
 import type { ScheduledJob } from './scheduled-job.ts';
 import { type JobRun, noteFailure } from './scheduled-job.ts';
@@ -103,6 +102,9 @@ export const storeInTurn = async (run: LogsRun): Promise<LogsReport | undefined>
       return undefined;
     }
     if (report !== undefined) await notes.write(stored(notes.now, report.hole, began, Date.now()));
+    // Logs need a backup to follow, so the first one does not wait for its timer. A primary has copies to give first.
+    else if (target.settings.schedule !== undefined && (is === 'replica' || (await target.isAlone())))
+      await startBackup(signal);
     return report?.logs === 0 ? undefined : report;
   } catch (error) {
     signal.throwIfAborted();
@@ -125,10 +127,6 @@ const fillGap = async (run: LogsRun): Promise<Gap | undefined> => {
   return gapInArchive(target, signal);
 };
 
-/** The host whose turn it is makes the backup. If this fails, the backup's timer finds the gap. */
-const startBackup = ({ signal }: LogsRun): Promise<void> =>
-  runTool(['systemctl', '--no-block', 'start', `${backupUnit}.service`], signal).catch(() => undefined);
-
 /**
  * Every few minutes, the run also walks the archive from the newest backup on. A gap that remains is noted, and starts a backup. Each run
  * then looks again, because another host may have made that backup.
@@ -146,7 +144,7 @@ export const storeAndAudit = async (run: LogsRun): Promise<LogsReport | undefine
   const gap = await fillGap(run);
   const { hole: _, ...rest } = notes.now;
   await notes.write({ ...rest, audited: now, ...(gap && { hole: { ...holeOf(gap), at: now } }) });
-  if (gap !== undefined && target.settings.schedule !== undefined) await startBackup(run);
+  if (gap !== undefined && target.settings.schedule !== undefined) await startBackup(run.signal);
   return report;
 };
 

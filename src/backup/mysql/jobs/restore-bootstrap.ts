@@ -24,6 +24,7 @@ import {
   type Start,
 } from '../full/begin.ts';
 import { type BackupCatalog, newestCompleteBackup, readCatalog } from '../full/catalog.ts';
+import { inheritDefaults } from '../full/defaults.ts';
 import { serverKinds } from '../full/kinds.ts';
 import { storedBytes } from '../full/manifest.ts';
 import { named, restoreInto } from '../full/restore.ts';
@@ -145,7 +146,13 @@ export const fromBackups =
       );
     if (start === undefined) return { phase: 'none' };
     // A standby gets the rest from its source.
-    if (other === undefined) refuseCut(start);
+    if (other === undefined) {
+      refuseCut(start);
+      // A target that can only be read still gives the data. Status then says that the schedule is held back.
+      await inheritDefaults(catalog, start.manifest, await target.incarnationId(), signal).catch(
+        () => undefined,
+      );
+    }
     await needTools(start.manifest.dialect);
     const restoring = () => restoreHere(target, start, { into: options.into }, progress, signal);
     return { restored: await named(start.manifest, signal, restoring) };

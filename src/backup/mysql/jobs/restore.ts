@@ -31,15 +31,7 @@ import { verifyCatalog, writeLastVerified } from '../full/verify-election.ts';
 import { isLaterSeries, onOwnSeries } from '../servers/series.ts';
 import { restorable } from './backup-now.ts';
 import { planAhead } from './restore-plan.ts';
-import {
-  lineOf,
-  lowerOwnPriority,
-  needTools,
-  openTarget,
-  type Target,
-  unattendedKeys,
-  verifyEvery,
-} from './target.ts';
+import { lineOf, lowerOwnPriority, needTools, openTarget, type Target, unattendedKeys } from './target.ts';
 import { lockForOperator } from './verify-lock.ts';
 
 export interface FetchOptions extends BackupOptions {
@@ -134,7 +126,7 @@ const publishVerified = async (
   { settings, catalog, incarnationId }: Target,
   signal: AbortSignal,
 ): Promise<void> => {
-  if (verifyEvery(settings) === undefined) return;
+  if (settings.verify === undefined) return;
   const own = await incarnationId();
   if (belongsToIncarnation(manifest, own))
     await writeLastVerified(verifyCatalog(catalog, own), manifest.id, signal);

@@ -9,6 +9,7 @@ import type { Notes } from '../../../model/job-status.ts';
 import type { BackupOptions } from '../../backups.ts';
 import type { Job } from '../../runner/job.ts';
 import { runJob } from '../../runner/job.ts';
+import { hasBegun } from './default-schedule.ts';
 import { findTarget, type Target } from './target.ts';
 
 export interface JobRun<Status, Every> {
@@ -40,12 +41,19 @@ export const noteFailure = async <Status>(
   throw error;
 };
 
+/** While the default schedule is held back, its settings have only what the options ask for. */
+const scheduledTarget = async (options: BackupOptions): Promise<Target | undefined> => {
+  const target = await findTarget(options);
+  if (target?.settings.whileHeld === undefined || (await hasBegun(target, options))) return target;
+  return { ...target, settings: { ...target.settings, ...target.settings.whileHeld } };
+};
+
 export const runScheduled = <Status extends { readonly v: 1 }, Every, Options extends BackupOptions, Report>(
   job: ScheduledJob<Status, Every, Options, Report>,
   options: Options,
 ): Promise<Report | undefined> =>
   runJob(options, { ...job, givesWay: true }, async (notes, lock) => {
-    const target = await findTarget(options).catch((error: unknown) =>
+    const target = await scheduledTarget(options).catch((error: unknown) =>
       noteFailure({ ...options, notes }, job.unseen, error),
     );
     const every = target && job.everyOf(target.settings);

@@ -1,10 +1,13 @@
 /** Opens the backup target that this host's configuration names, with what backup commands need to know about the host. */
 import { access, readdir, writeFile } from 'node:fs/promises';
 import { setPriority } from 'node:os';
+import { decodeRecord } from '../../../cluster/record/entries.ts';
 import { openAgent } from '../../../daemon/wiring/open.ts';
-import { type BackupSettings, defaultVerifyMs, folderOf } from '../../../model/backup.ts';
+import { originOf } from '../../../failover/lossless/origin.ts';
+import { type BackupSettings, folderOf } from '../../../model/backup.ts';
 import { poolBytesOf } from '../../../model/buffer-pool.ts';
 import { OperatorError, ProviderError } from '../../../model/errors.ts';
+import { databaseFactsOf } from '../../../model/formed.ts';
 import type { Secret, SecretBundle } from '../../../model/secret.ts';
 import type { BackupOptions } from '../../backups.ts';
 import type { BackupDisk, BackupLine, BackupReport } from '../../report/backup.ts';
@@ -63,6 +66,12 @@ export const findTarget = async ({ paths, env, signal }: BackupOptions, other?: 
     cluster,
     backups,
   });
+  const incarnationId = async (): Promise<IncarnationId> => ({
+    cluster,
+    incarnation:
+      state.now().members?.value.incarnation ?? (await ports.cloud.members(identity, ctx)).incarnation,
+  });
+  const voters = state.now().voters?.entry.members.map(({ instance }) => instance);
   return {
     settings,
     catalog,
@@ -78,20 +87,22 @@ export const findTarget = async ({ paths, env, signal }: BackupOptions, other?: 
     neighbours: () => foldersIn(settings.target, place, signal),
     sql: adapters.sql,
     host: { instance: identity.instance, machineId: adapters.machineId() },
-    incarnationId: async (): Promise<IncarnationId> => ({
-      cluster,
-      incarnation:
-        state.now().members?.value.incarnation ?? (await ports.cloud.members(identity, ctx)).incarnation,
-    }),
+    incarnationId,
+    /** Their instances, as this host's agent last read them. */
+    voters,
+    /** Whether the cluster has had the backups' defaults from its start. Undefined while it forms. */
+    isNew: async (): Promise<boolean | undefined> => {
+      const record = decodeRecord(await ports.store((await incarnationId()).incarnation).list(ctx));
+      if (record.writers.length === 0) return undefined;
+      return databaseFactsOf(originOf(record)?.defaults).hadBackupDefaults;
+    },
     /** The size of this host's buffer pool. That memory is free until the server runs. */
     poolBytes: async (): Promise<number> => {
       const { memoryBytes } = await adapters.machine.facts(config.host.memoryBytes);
       return poolBytesOf(settings.server, memoryBytes);
     },
     /** Whether this host is a read replica, by the voters that its agent last read. */
-    isReader:
-      config.cluster.readReplicas === true &&
-      state.now().voters?.entry.members.some(({ instance }) => instance === identity.instance) !== true,
+    isReader: config.cluster.readReplicas === true && voters?.includes(identity.instance) !== true,
     /** Whether the group's desired size is at most one host. */
     isAlone: async (): Promise<boolean> =>
       (state.now().members?.value ?? (await ports.cloud.members(identity, ctx))).desired <= 1,
@@ -113,10 +124,6 @@ export const unattendedKeys = async ({
   const found = await keys();
   return { ...found, refusesPlain: found.secret !== undefined && settings.acceptsUnencrypted !== true };
 };
-
-/** The interval of the scheduled verification, ms. The agent installs its timer only in a cluster that is to have one. */
-export const verifyEvery = ({ verify, schedule }: BackupSettings): number | undefined =>
-  verify === 'never' ? undefined : (verify ?? (schedule && defaultVerifyMs));
 
 /** Lowers the priority of this process and its children. If memory runs out, the kernel kills them and not the live server. */
 export const lowerOwnPriority = async (): Promise<void> => {

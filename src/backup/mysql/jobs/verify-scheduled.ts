@@ -35,7 +35,7 @@ import type { SourceEligibility } from '../servers/source.ts';
 import { runVerification } from './restore.ts';
 import type { ScheduledJob } from './scheduled-job.ts';
 import { type JobRun, noteFailure } from './scheduled-job.ts';
-import { currentEligibility, dialectHere, needTools, type Target, verifyEvery } from './target.ts';
+import { currentEligibility, dialectHere, needTools, type Target } from './target.ts';
 import { scheduledVerifyLock, watchOperatorLock } from './verify-lock.ts';
 
 /**
@@ -141,10 +141,10 @@ const isGone = async ({ target: { catalog }, signal }: VerifyJobRun, id: string)
   (await catalog.store.read(`${catalog.folder}/${id}/${manifestName}`, signal).catch(() => '')) === undefined;
 
 /** Status shows this. What a host lacks, such as room, stays so until somebody follows the remedy. */
-const causeOf = (error: unknown): string =>
+const failedBy = (status: VerificationJobStatus, error: unknown): VerificationJobStatus =>
   error instanceof OperatorError && error.exit === 'unavailable'
-    ? `${error.message} (${error.remedy})`
-    : messageOf(error);
+    ? verifyFailed(status, `${error.message} (${error.remedy})`, Date.now(), true)
+    : verifyFailed(status, messageOf(error), Date.now());
 
 const verifyNow = async (
   run: VerifyJobRun,
@@ -174,7 +174,7 @@ const verifyNow = async (
     // An abort is left to be noted like a kill.
     signal.throwIfAborted();
     const isLeft = await isGone(run, id);
-    const next = isLeft ? verifyPostponed(notes.now) : verifyFailed(notes.now, causeOf(error), Date.now());
+    const next = isLeft ? verifyPostponed(notes.now) : failedBy(notes.now, error);
     await notes.write(next).catch(() => undefined);
     if (isLeft) return undefined;
     throw error;
@@ -203,7 +203,7 @@ export const verifyJob: ScheduledJob<VerificationJobStatus, number, VerifyJobOpt
   file: verificationStatusFile,
   first: firstVerifyNotes,
   lock: scheduledVerifyLock,
-  everyOf: verifyEvery,
+  everyOf: ({ verify }) => verify,
   unseen,
   run: verifyInTurn,
 };

@@ -2,6 +2,7 @@
 
 import { messageOf } from '../../../lib/message.ts';
 import { counted } from '../../../lib/style.ts';
+import { showKeep } from '../../../model/backup.ts';
 import type { BackupJobStatus } from '../../../model/backup-status.ts';
 import { firstNotes } from '../../../model/backup-status.ts';
 import { OperatorError } from '../../../model/errors.ts';
@@ -11,6 +12,7 @@ import { type RepositoryCatalog, readRepositoryCatalog } from '../catalog.ts';
 import { fillGaps, walkArchive } from '../continuity.ts';
 import { notPrimary } from '../members.ts';
 import { readRanges } from '../ranges.ts';
+import { keepOf } from '../retention.ts';
 import { archiveNow, dueHere, isPrimary, type Kind, openRepositoryCatalog, takeBackup } from '../take.ts';
 import { leadsTo, readTimelines } from '../timelines.ts';
 import { whereOf } from '../tool.ts';
@@ -84,7 +86,7 @@ export const listStored = async (open: OpenRepository): Promise<BackupReport> =>
     (ranges) => ({ ranges }),
     (error: unknown) => ({ rangesUnknown: messageOf(error) }),
   );
-  return { ...open.report(backups), ...reach };
+  return { ...open.report(backups), keep: showKeep(await keepOf(open.repository, catalog)), ...reach };
 };
 
 export const archive = async (open: OpenRepository): Promise<BackupReport> => {

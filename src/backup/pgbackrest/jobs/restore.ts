@@ -54,8 +54,8 @@ export interface ScratchRestore extends Restore {
 }
 
 /**
- * Calls `use` with a restore into the scratch place. The caller holds a lock for `kind`. On the data volume, the restore's signal is
- * aborted before the live server runs short.
+ * Calls `use` with a restore into the scratch place. The caller holds a lock for `kind`. The restore's signal is aborted before
+ * the disk runs short, which the live server may share.
  */
 export const withScratchRestore = <T>(
   open: OpenRepository,
@@ -82,7 +82,6 @@ export const withScratchRestore = <T>(
       shown: room.volume ?? room.directory,
     };
     await discard(restore);
-    if (room.volume === undefined) return use({ ...restore, needRoom: (bytes) => needRoom(restore, bytes) });
     const need = (bytes = line.dataBytes ?? 0) => requireRoom(`backup ${id} needs`, bytes, room);
     await need();
     return abortIfDiskFills(room, open.signal, (signal) => use({ ...restore, signal, needRoom: need }));
@@ -124,7 +123,8 @@ export const verifyRepositoryBackup = (
       await notes.write({ ...passed, proved: { id, at: Date.now() } });
       return { ...open.report([backup]), tables, ...untilOf(backup, wanted.to, reached) };
     } catch (error) {
-      const failed = { id, at: Date.now(), because: causeOf(error) };
+      const isUnfit = error instanceof OperatorError && error.exit === 'unavailable';
+      const failed = { id, at: Date.now(), because: causeOf(error), ...(isUnfit && { isUnfit }) };
       await notes.write(open.signal.aborted ? status : { ...status, failed });
       throw error;
     }

@@ -8,6 +8,7 @@ import type { BaseFacts, ProfileInput, ServicePorts } from '../../../engine/prof
 import { serverReport } from '../../../failover/role/server-report.ts';
 import type { Sql } from '../../../host/sql/port.ts';
 import type { ArchiveJobStatus } from '../../../model/archive-status.ts';
+import type { Timing } from '../../../model/backup.ts';
 import type { BackupJobStatus } from '../../../model/backup-status.ts';
 import type { PeerAnswer } from '../../../model/peer.ts';
 import { lastKnown } from '../../../model/reading.ts';
@@ -16,7 +17,7 @@ import { copiesReport } from '../datadir/report.ts';
 import { logsNote } from '../notes.ts';
 import type { Lacking } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
-import { readArchiveStatus, readBackupStatus } from './check.ts';
+import { readArchiveStatus, readBackupStatus, readTiming } from './check.ts';
 
 type Input = ProfileInput<MysqlOptions>;
 
@@ -38,7 +39,7 @@ const behindOf = (peer: PeerAnswer | undefined, service: string): number | undef
  * The other voters and members, unreachable ones too. Not hosts that are gone (they return with other data), nor reserves
  * (they start blank).
  */
-export const othersOf = ({ identity, roles, members, state }: BaseFacts): readonly string[] => {
+const othersOf = ({ identity, roles, members, state }: BaseFacts): readonly string[] => {
   const record = lastKnown(roles)?.value;
   const list = lastKnown(members)?.value;
   const kept = state.voters?.incarnation === list?.incarnation ? state.voters?.entry : undefined;
@@ -88,7 +89,7 @@ const backedUpAt = ({ newest }: Pick<BackupJobStatus, 'newest'> = {}): number | 
 
 /** Since when binary logs are not archived, by this host's timer runs. A restore needs all since the newest backup. Pure. */
 export const unstored = (
-  { backup }: Pick<MysqlOptions, 'backup'>,
+  timing: Timing,
   {
     logs,
     backups,
@@ -96,9 +97,9 @@ export const unstored = (
   before: Lacking,
   now: number,
 ): Lacking => {
-  // Without `every` no run lists the backups, so the newest known backup would never advance.
-  const since = backup?.every === undefined ? undefined : backedUpAt(backups);
-  if (backup?.logs === undefined) return since === undefined ? {} : { [byHand]: since };
+  // Without a schedule no run lists the backups, so the newest known backup would never advance.
+  const since = timing.schedule === undefined ? undefined : backedUpAt(backups);
+  if (timing.logs === undefined) return since === undefined ? {} : { [byHand]: since };
   // Until a run has seen how far the archive goes, logs are needed from the newest backup on.
   const guesses = [now, since, before[archive], logs?.at, logs?.waiting?.since];
   const upTo = logs?.upTo ?? Math.min(...guesses.filter((time) => time !== undefined));
@@ -132,7 +133,7 @@ export const observeLacking = async (
   const seen = { logs: await readArchiveStatus(files), backups: await readBackupStatus(files) };
   const found = {
     ...lackingMembers(input, base, isFirst ? undefined : before),
-    ...unstored(input.options, seen, before, base.at.wall),
+    ...unstored(await readTiming(input.options, files), seen, before, base.at.wall),
   };
   // Not cached before the members are known, because the result then says nothing about them.
   if (lastKnown(base.members) !== undefined) ours.set(socket, found);

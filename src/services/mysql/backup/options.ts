@@ -1,13 +1,12 @@
 /** The `backup` options: their schema, their validation, and the settings derived from them. */
 
+import { isDeepStrictEqual } from 'node:util';
 import * as z from 'zod';
 import { parseBegin } from '../../../config/begin.ts';
 import { parsed } from '../../../config/values.ts';
-import { clusterHasDefault } from '../../../failover/lossless/origin.ts';
 import { showDuration } from '../../../lib/quantity.ts';
-import { type BackupSettings, defaultVerifyMs, parseTarget } from '../../../model/backup.ts';
+import { type BackupSettings, defaultVerifyMs, parseTarget, type Timing } from '../../../model/backup.ts';
 import type { MysqlClone } from '../../../model/clone.ts';
-import type { RoleRecord } from '../../../model/roles.ts';
 import {
   archiveInterval,
   day,
@@ -16,14 +15,17 @@ import {
   hour,
   isBelow,
   keepOption,
+  orNever,
   scratchPlace,
   text,
-  verifyInterval,
+  verifyOption,
 } from '../../common/backup-options.ts';
 import { cloneProblems, cloneSettingsOf } from '../../common/clone-option.ts';
 import { variableName } from '../settings/reserved.ts';
 import { bytesOf } from '../settings/sizes.ts';
 import type { CloneOption } from './clone-option.ts';
+
+const defaultLogsMs = 60_000;
 
 const timeOfDay = (value: string): number | undefined => {
   const [, hours, minutes] = /^([01]\d|2[0-3]):([0-5]\d)$/.exec(value) ?? [];
@@ -42,11 +44,12 @@ export const backupSchema = z
     every: parsed(
       'text',
       {
-        ...described.every,
+        wanted: `never, or ${described.every.wanted}`,
+        example: described.every.example,
         description:
-          'the interval between backups, at least 1h, or a five-field cron expression in UTC ("30 2 * * *"); absent: only by hand',
+          'the interval between backups, at least 1h, or a five-field cron expression in UTC ("30 2 * * *"); never: only by hand, and logs and verify then default to never; absent: 24h',
       },
-      text(frequency),
+      orNever(frequency),
     ).optional(),
     at: parsed(
       'text',
@@ -56,21 +59,13 @@ export const backupSchema = z
     logs: parsed(
       'text',
       {
-        ...described.logs,
-        description: 'how often binary logs are archived, such as 1m; absent: only by hand',
+        wanted: `${described.logs.wanted}, or never`,
+        example: described.logs.example,
+        description: 'how often binary logs are archived, or never; absent: 1m',
       },
-      text(archiveInterval),
+      orNever(archiveInterval),
     ).optional(),
-    verify: parsed(
-      'text',
-      {
-        wanted: `${described.verify.wanted}, or never`,
-        example: described.verify.example,
-        description:
-          'how often the newest backup is verified by a test restore, or never; absent: 7d in a new cluster with every, else never',
-      },
-      text<number | 'never'>((value) => (value === 'never' ? value : verifyInterval(value))),
-    ).optional(),
+    verify: verifyOption,
     accept_unencrypted: z
       .boolean()
       .describe(
@@ -99,7 +94,8 @@ export const backupSchema = z
     ...(accept_unencrypted === true && { acceptsUnencrypted: true }),
     target: target.kind === 's3' && endpoint !== undefined ? { ...target, endpoint } : target,
     ...(keep === undefined ? {} : { keep }),
-    ...every,
+    ...(every !== undefined && { every: every === 'never' ? every : every.every }),
+    ...(typeof every === 'object' && every.cron !== undefined && { cron: every.cron }),
     ...(at === undefined ? {} : { at }),
     ...(logs === undefined ? {} : { logs }),
     ...(verify === undefined ? {} : { verify }),
@@ -121,10 +117,10 @@ interface Options {
 type Backup = z.output<typeof backupSchema>;
 
 /** With a time of day, the interval must divide a day or be a whole number of days. */
-const timeProblem = ({ every, cron, at }: Backup): string | undefined => {
+const timeProblem = ({ every = day, cron, at }: Backup): string | undefined => {
   if (at === undefined) return undefined;
   if (cron !== undefined) return `backup.at: every: "${cron}" already sets the time: remove at`;
-  if (every === undefined) return 'backup.at: a time of day needs an interval: add every: 24h';
+  if (every === 'never') return 'backup.at: with every: never no backup is scheduled: remove at';
   if (day % every === 0 || every % day === 0) return undefined;
   return `backup.at: with every: ${showDuration(every)} the time would shift each day: use 24h, a divisor of it such as 6h, or whole days`;
 };
@@ -180,15 +176,18 @@ const poolOf = ({ buffer_pool_share: poolShare, settings }: Options) => {
   return poolBytes === undefined ? { poolShare } : { poolShare, poolBytes };
 };
 
-/** The interval of the scheduled verification, ms. A cluster of an earlier release has none unless it asks for it. */
-export const verifyOf = (
-  { backup }: Pick<Options, 'backup'>,
-  record: RoleRecord | undefined,
-): number | undefined => {
-  if (backup?.verify !== undefined) return backup.verify === 'never' ? undefined : backup.verify;
-  return backup?.every !== undefined && clusterHasDefault(record, 'verifiedBackups')
-    ? defaultVerifyMs
-    : undefined;
+const unlessNever = (ms: number | 'never' | undefined, otherwise?: number): number | undefined =>
+  ms === 'never' ? undefined : (ms ?? otherwise);
+
+/** The options' own timing, and with `hasDefaults` that of the default schedule for the rest. A schedule brings its verification. */
+const timingOf = ({ every, cron, at, logs, verify }: Backup, hasDefaults: boolean): Timing => {
+  const interval = unlessNever(every, hasDefaults ? day : undefined);
+  const times = { ...(cron !== undefined && { cron }), ...(at !== undefined && { at }) };
+  return {
+    schedule: interval === undefined ? undefined : { every: interval, ...times },
+    logs: unlessNever(logs, hasDefaults ? interval && defaultLogsMs : undefined),
+    verify: unlessNever(verify, interval && defaultVerifyMs),
+  };
 };
 
 const serverOf = (options: Options): BackupSettings['server'] => {
@@ -225,8 +224,13 @@ export const problemsOfClone = (
 export const backupOf = (options: Options): BackupSettings | undefined => {
   const { backup } = options;
   if (backup === undefined) return undefined;
-  const { every, cron, at, ...place } = backup;
-  const more = { ...(cron === undefined ? {} : { cron }), ...(at === undefined ? {} : { at }) };
-  const schedule = every === undefined ? {} : { schedule: { every, ...more } };
-  return { ...place, ...schedule, server: serverOf(options) };
+  const { every, cron, at, logs, verify, ...place } = backup;
+  const timing = timingOf(backup, true);
+  const whileHeld = timingOf(backup, false);
+  return {
+    ...place,
+    ...timing,
+    ...(!isDeepStrictEqual(timing, whileHeld) && { whileHeld }),
+    server: serverOf(options),
+  };
 };

@@ -74,11 +74,14 @@ export const checkBackups = async (
   const instead =
     made.outcome === 'pass' && status?.instead ? `; the primary made it, because ${status.instead}` : '';
   const found = [{ ...made, because: made.because + instead }, await checkArchive(backed, files, wall)];
-  if (verify === undefined) return found;
+  const isAsked = backed.backup.verify !== undefined;
+  const installed = await files.changedAt(timerPathOf(service, 'proof')).catch(() => undefined);
+  if (verify === undefined || (!isAsked && installed === undefined)) return found;
   const proofs = {
     look: notes.proofs && withPeersProofs(notes.proofs, peers),
     verify,
     began: await began('proof'),
+    defaultSince: isAsked ? undefined : installed,
     now: wall,
   };
   return [...found, verificationVerdict(proofs, backupUnitOf(service, 'proof'))];

@@ -2,15 +2,12 @@
 
 import { posix } from 'node:path';
 import { countedMembers } from '../../../cluster/members/digest.ts';
-import { backupsReport } from '../../../cluster/reports/backups.ts';
-import type { Retention } from '../../../model/backup.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
-import { archiveTimeoutMs } from '../../../model/repository.ts';
+import { archiveTimeoutMs, retentionOptions } from '../../../model/repository.ts';
 import { type SecretBundle, secretMatches, type Text } from '../../../model/secret.ts';
 import { type Machine, transferShare } from '../../../model/transfer.ts';
 import type { FileWant, Want } from '../../../model/want.ts';
-import { day } from '../../common/backup-options.ts';
 import { heading, textFile } from '../../common/desired-files.ts';
 import { refuse, waitFor } from '../../common/wants.ts';
 import { archiveScript, archiveScriptPath, singleArchiveScript } from './archive-script.ts';
@@ -29,14 +26,6 @@ export const archiveSettings = (backed: Backed | undefined): { readonly [name: s
   };
 };
 
-/** A standby of release 0.4.0 gives a segment up once the repository has any later one, so its primary must keep their order. */
-const knowBatches = (service: string, { members, peers, identity }: Facts): boolean => {
-  const list = lastKnown(members)?.value;
-  const knowing = peers.filter(({ status }) => backupsReport.anyAge(status, service).awaitsBatches);
-  const ids = [lastKnown(identity)?.value, ...knowing].map((one) => one?.instance);
-  return list !== undefined && countedMembers(list).every(({ id }) => ids.includes(id));
-};
-
 export const archiveScriptFile = (backed: Backed, facts: Facts): FileWant => {
   const repository = repositoryOf(backed);
   const list = lastKnown(facts.members)?.value;
@@ -44,16 +33,9 @@ export const archiveScriptFile = (backed: Backed, facts: Facts): FileWant => {
   // A push waits for the repository for half of its time.
   const pushes = 2 * transferShare(facts.host, 'serving').workers;
   const script = backed.isMember
-    ? archiveScript(repository, isAlone, knowBatches(backed.service, facts) ? pushes : 1)
+    ? archiveScript(repository, isAlone, pushes)
     : singleArchiveScript(repository, pushes);
   return { ...textFile(archiveScriptPath(repository), script, 'it archives the WAL'), lasting: true };
-};
-
-/** pgBackRest counts full backups, or whole days. */
-const retention = (keep: Retention | undefined): Options => {
-  if (keep === undefined) return {};
-  const [type, value] = 'count' in keep ? ['count', keep.count] : ['time', Math.ceil(keep.ms / day)];
-  return { 'repo1-retention-full-type': type, 'repo1-retention-full': `${Math.min(value, 9_999_999)}` };
 };
 
 const placeOf = (backed: Backed, credentials: Credentials, home: string | undefined): Options => {
@@ -99,7 +81,7 @@ export const configFile = (
   const global = {
     ...placeOf(backed, credentials, home),
     ...(pass && { 'repo1-cipher-type': 'aes-256-cbc', 'repo1-cipher-pass': pass }),
-    ...retention(backup.keep),
+    ...retentionOptions(backup.keep),
     // Small files are stored together: a database has a thousand of them, and each would be a request.
     'repo1-bundle': 'y',
     // An incremental backup must have the type of its full one. The level may change.

@@ -1,5 +1,6 @@
 /** What backups add to a PostgreSQL service: their stages, and what comes before a new database. Pure. */
 
+import { areAllUpgraded } from '../../../cluster/members/upgraded.ts';
 import type { BaseFacts } from '../../../engine/profile/profile.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { backupUnitOf, locationOf } from '../../../model/repository.ts';
@@ -85,6 +86,12 @@ const standbyWants = (backed: Backed, facts: Facts, seen: BackupsSeen): readonly
       ]),
 ];
 
+/** The default begins once every agent is upgraded, and then stays. */
+export const verifies = ({ backup: { verify } }: Backed, facts: BaseFacts, seen?: BackupsSeen): boolean =>
+  verify === undefined
+    ? seen?.timers.includes('proof') === true || areAllUpgraded(facts)
+    : verify !== 'never';
+
 /** Stages of their own, so that no problem with backups holds up the server or its dependents. */
 export const backupStages = (
   input: Input,
@@ -108,7 +115,7 @@ export const backupStages = (
   if (backed !== undefined && takesNoBackups(input, facts))
     return stage('backups', hasData ? [] : [service], standbyWants(backed, facts, seen));
   const proofs =
-    backed?.backup.verify === undefined
+    backed === undefined || !verifies(backed, facts, seen)
       ? stage('proofs', [], seen.timers.includes('proof') ? timerRemoval(timerFilesOf(service, 'proof')) : [])
       : stage(
           'proofs',

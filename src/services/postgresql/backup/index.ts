@@ -17,7 +17,7 @@ import type { Observed } from '../observed.ts';
 import type { PostgresqlOptions } from '../options.ts';
 import { backedOf } from './backed.ts';
 import { checkBackups } from './check.ts';
-import { backupLeaves, backupStages, takesNoBackups } from './desired.ts';
+import { backupLeaves, backupStages, takesNoBackups, verifies } from './desired.ts';
 import { rewindStages } from './desired-rewind-member.ts';
 import { certificateSourceOf } from './desired-server.ts';
 import { observeBackups } from './observe.ts';
@@ -83,7 +83,7 @@ export const withBackups = (server: Postgresql): Postgresql => ({
       ...backupsReport.write({
         backupRepository: locationOf(repositoryOf(backed)),
         awaitsBatches: true,
-        verifies: input.options.backup?.verify !== undefined,
+        verifies: verifies(backed, facts, observed.backups),
         backsUp: observed.backups?.hasServer === true && archives,
       }),
     };

@@ -2,7 +2,7 @@
 import * as z from 'zod';
 import { parseBegin } from '../../../config/begin.ts';
 import { name, parsed } from '../../../config/values.ts';
-import { parseTarget } from '../../../model/backup.ts';
+import { defaultVerifyMs, parseTarget } from '../../../model/backup.ts';
 import type { AgentConfig } from '../../../model/config.ts';
 import { isLabel, type Repository, repositoryFolderOf } from '../../../model/repository.ts';
 import {
@@ -11,6 +11,7 @@ import {
   frequency,
   isBelow,
   keepOption,
+  orNever,
   plainPath,
   scratchPlace,
   text,
@@ -70,7 +71,7 @@ export const backupSchema = z.strictObject({
       example: '1h',
       description: 'when incremental backups are made: a cron expression, a duration, or never',
     },
-    text((value) => (value === 'never' ? value : frequency(value))),
+    orNever(frequency),
   ).prefault('0 * * * *'),
   logs: parsed(
     'text',
@@ -150,7 +151,16 @@ export const configPathOf = (service: string, config: AgentConfig): string =>
   `${serviceFolders(service, config).settings}/pgbackrest.conf`;
 
 export const repositoryOf = ({ service, config, backup, server, isMember }: Backed): Repository => {
-  const { target, endpoint, name: own = service, full, incremental, verify, keep, scratch } = backup;
+  const {
+    target,
+    endpoint,
+    name: own = service,
+    full,
+    incremental,
+    verify = defaultVerifyMs,
+    keep,
+    scratch,
+  } = backup;
   const elsewhere = endpoint && { endpoint: `https://${endpoint.host}:${endpoint.port}` };
   return {
     target: target.kind === 's3' ? { ...target, ...elsewhere } : target,
@@ -159,7 +169,7 @@ export const repositoryOf = ({ service, config, backup, server, isMember }: Back
     stanza: 'db',
     full,
     ...(incremental === 'never' ? {} : { incremental }),
-    ...(verify === undefined ? {} : { verify }),
+    ...(verify === 'never' ? {} : { verify }),
     ...(keep === undefined ? {} : { keep }),
     scratch,
     ...(isMember && { isShared: true }),

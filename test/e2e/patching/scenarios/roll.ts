@@ -1,7 +1,7 @@
 /** New images for a database cluster, under one ledger. HOSTKEEL_ROLL_GB sets the size of its data in the second roll. */
 import { once } from 'node:events';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { createBackupDisk, mountBackupDisk, withBackups } from '../../../../lab/bed/backup-disk.ts';
+import { createBackupDisk, mountBackupDisk, withBackupsByHand } from '../../../../lab/bed/backup-disk.ts';
 import type { Host } from '../../../../lab/bed/index.ts';
 import { birthOf, createTable, growTable } from '../../../../lab/bench/size/table.ts';
 import { describeSeen, faultsOf, type Load, startLoad } from '../../../../lab/client/load.ts';
@@ -44,7 +44,7 @@ export const describeRolls = (options: ClusterOptions & { readonly yaml: string 
   const hostOf = (instance: string) => cluster.hosts.find((host) => idOf(host) === instance) as Host;
 
   beforeAll(async () => {
-    cluster = await layCluster({ ...options, yaml: withBackups(options.yaml) });
+    cluster = await layCluster({ ...options, yaml: withBackupsByHand(options.yaml) });
     createBackupDisk(cluster.bed);
     for (const host of cluster.hosts) {
       await attachDataVolumes(host, 4_096 + 2_500 * gigabytes);

@@ -1,6 +1,6 @@
 /** What each cluster of the plan goes through, under one ledger. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { createBackupDisk, mountBackupDisk, withBackups } from '../../../../lab/bed/backup-disk.ts';
+import { createBackupDisk, mountBackupDisk, withBackupsByHand } from '../../../../lab/bed/backup-disk.ts';
 import type { Image } from '../../../../lab/bed/index.ts';
 import { describeSeen, faultsOf, type Load, startLoad } from '../../../../lab/client/load.ts';
 import {
@@ -29,7 +29,7 @@ const serverOf = (series: Series) => series.split('-')[0] as 'postgresql' | 'mar
 const yamlOf = (series: Series, { store, hosts, orchestrator }: Combination): string => {
   const plain = agentYamlFor(hosts).replace('provider: ssm', `provider: ${store}`);
   const ofMysql = orchestrator ? plain : withoutOrchestrator(plain);
-  return hurried(withBackups(serverOf(series) === 'postgresql' ? withPostgresql(plain) : ofMysql));
+  return hurried(withBackupsByHand(serverOf(series) === 'postgresql' ? withPostgresql(plain) : ofMysql));
 };
 
 const describeLife = (series: Series, image: () => Promise<Image>, combination: Combination): void => {

@@ -27,7 +27,10 @@ const backup = (more: string) =>
 
 const mysql = {
   yaml: withoutOrchestrator(
-    agentYaml.replace('profile: mysql\n', `profile: mysql\n    options:\n${backup('every: 24h')}`),
+    agentYaml.replace(
+      'profile: mysql\n',
+      `profile: mysql\n    options:\n${backup('every: 24h, logs: never')}`,
+    ),
   ),
   user: 'mysql',
   unit: 'mysql',

@@ -1,4 +1,7 @@
-import { describe, expect, it } from 'vitest';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { chooseService } from '../../../../src/backup/open.ts';
 import {
   parseRepositoryInfo,
@@ -7,10 +10,12 @@ import {
   type Stored,
 } from '../../../../src/backup/pgbackrest/catalog.ts';
 import { verifierAmong } from '../../../../src/backup/pgbackrest/members.ts';
-import { dueNow, sparing } from '../../../../src/backup/pgbackrest/take.ts';
+import { retentionArguments, sparing } from '../../../../src/backup/pgbackrest/retention.ts';
+import { dueNow } from '../../../../src/backup/pgbackrest/take.ts';
 import { parseHistory, routeAmong } from '../../../../src/backup/pgbackrest/timelines.ts';
+import type { Work } from '../../../../src/backup/pgbackrest/tool.ts';
 import { backupsReport, withPeersProofs } from '../../../../src/cluster/reports/backups.ts';
-import type { BackupSettings } from '../../../../src/model/backup.ts';
+import type { BackupSettings, Retention } from '../../../../src/model/backup.ts';
 import type { Repository } from '../../../../src/model/repository.ts';
 
 const hour = 3_600_000;
@@ -173,12 +178,33 @@ describe('keep', () => {
     ...catalog,
     backups: [stored('aF', '21T02:00:00'), stored('bF', '22T02:00:00'), stored('cF', '23T02:00:00')],
   };
-  const kept = (keep: Repository['keep'] & {}, verified: string, more: object = { verify: hour }) =>
-    sparing({ keep, ...more }, days, { kind: 'full', verified, now: at('24T02:00:00') }).at(-1);
+  const kept = (keep: Retention, verified: string, more: object = { verify: hour }) =>
+    sparing({ keep, ...more }, days, { kind: 'full', verified, now: at('24T02:00:00') });
 
   it('is raised while it would remove the last verified backup', () => {
-    expect(kept({ count: 2 }, 'bF_xI')).toBe('--repo1-retention-full=3');
-    expect(kept({ ms: 24 * hour }, 'aF')).toBe('--repo1-retention-full=4');
+    expect(kept({ count: 2 }, 'bF_xI')).toEqual({ count: 3 });
+    expect(kept({ ms: 24 * hour }, 'aF')).toEqual({ count: 4 });
+  });
+
+  it('is 14 days by default only where a new database began an empty repository', async () => {
+    const datadir = mkdtempSync(join(tmpdir(), 'keep-'));
+    onTestFinished(() => rmSync(datadir, { recursive: true }));
+    const argumentsOf = (defaults: number, backups: readonly Stored[], more: object = {}) => {
+      writeFileSync(join(datadir, 'marker'), JSON.stringify({ defaults }));
+      const work = { repository: { server: { datadir, marker: 'marker' }, ...more } } as Work;
+      return retentionArguments(work, { ...catalog, backups }, { kind: 'full', verified: undefined, now: 0 });
+    };
+    const fortnight = [
+      '--repo1-retention-full-type=time',
+      '--repo1-retention-full=14',
+      '--annotation=hostkeel-keep=14d',
+    ];
+    const annotated: Stored = { ...stored('aF', '21T02:00:00'), hasDefaultKeep: true };
+    expect(await argumentsOf(8, [])).toEqual(fortnight);
+    expect(await argumentsOf(8, [annotated, stored('bF', '22T02:00:00')])).toEqual(fortnight);
+    expect(await argumentsOf(7, [])).toEqual([]);
+    expect(await argumentsOf(8, days.backups)).toEqual([]);
+    expect(await argumentsOf(8, [annotated], { keep: 'all' })).toEqual([]);
   });
 
   it('holds otherwise, and without scheduled verification', () => {

@@ -208,7 +208,7 @@ describe('agent iam-policy, of other configurations', () => {
     });
   });
 
-  it('lets a host reach its own cluster’s backups, and remove some only if retention is configured', async () => {
+  it('lets a host reach its own cluster’s backups, and remove some unless it keeps all', async () => {
     const statements = async (backup: string) => {
       writeFileSync(host.config, yaml.replace('tags: true', `backup: ${backup}`));
       return (await policy('--region', 'eu-west-1')).Statement.filter(({ Action }) =>
@@ -217,14 +217,14 @@ describe('agent iam-policy, of other configurations', () => {
     };
     const target = 's3://safe-${instance.region}/databases';
     const files = ['backups', 'logs'].map((name) => `arn:aws:s3:::safe-eu-west-1/databases/orders/${name}/*`);
-    const kept = await statements(`{ target: '${target}' }`);
+    const kept = await statements(`{ target: '${target}', keep: all }`);
     expect(kept.map(({ Sid, Resource }) => [Sid, Resource])).toEqual([
       ['StoreBackups', files],
       ['ListBackups', 'arn:aws:s3:::safe-eu-west-1'],
       ['ListUploads', 'arn:aws:s3:::safe-eu-west-1'],
     ]);
     expect(kept[0]?.Action).toEqual(['s3:AbortMultipartUpload', 's3:GetObject', 's3:PutObject']);
-    const removing = await statements(`{ target: '${target}', keep: 3 }`);
+    const removing = await statements(`{ target: '${target}' }`);
     expect(removing[0]?.Action).toContain('s3:DeleteObject');
     expect(await statements(`{ target: '${target}', endpoint: 'http://minio:9000' }`)).toEqual([]);
     expect(await statements('{ target: /backups }')).toEqual([]);

@@ -33,14 +33,15 @@ describe('the backup target', () => {
 
   it('keeps a number of backups, or a time, or all', () => {
     const kept = (keep: unknown) => settings({ target: '/b', keep })?.keep;
-    expect([kept(14), kept('30d'), kept(undefined)]).toEqual([{ count: 14 }, { ms: 30 * day }, undefined]);
-    for (const keep of [0, 1.5, '14', '5m', 'all'])
+    expect([kept(14), kept('30d'), kept('all')]).toEqual([{ count: 14 }, { ms: 30 * day }, 'all']);
+    for (const keep of [0, 1.5, '14', '5m', 'never'])
       expect(optionsSchema.safeParse({ backup: { target: '/b', keep } }).success).toBe(false);
   });
 
-  it('is used by hand, or so often, or at a time of the day', () => {
+  it('is used daily, or by hand, or so often, or at a time of the day', () => {
     const schedule = (more: object) => settings({ target: '/b', ...more })?.schedule;
-    expect(schedule({})).toBeUndefined();
+    expect(schedule({})).toEqual({ every: day });
+    expect(schedule({ every: 'never' })).toBeUndefined();
     expect(schedule({ every: '12h' })).toEqual({ every: day / 2 });
     expect(schedule({ every: '24h', at: '02:30' })).toEqual({ every: day, at: 9_000_000 });
     expect(schedule({ every: '30 2 * * 1-5' })).toEqual({ every: 3 * day, cron: '30 2 * * 1-5' });
@@ -48,7 +49,7 @@ describe('the backup target', () => {
       optionsSchema.safeParse({ backup: { target: '/b', ...more } }).error?.issues[0]?.message;
     for (const every of ['59m', '24', 24, 'daily', '30 2 * *', '30 25 * * *', '0,30 * * * *'])
       expect(refusal({ every })).toContain(
-        'expected a duration of at least 1h, such as 24h, or a five-field cron expression',
+        'expected never, or a duration of at least 1h, such as 24h, or a five-field cron expression',
       );
     for (const at of ['24:00', '2:30', '02:30 CET', 150])
       expect(refusal({ every: '24h', at })).toContain('expected a time of day in UTC, such as "02:30"');
@@ -56,7 +57,12 @@ describe('the backup target', () => {
 
   it('has the binary logs stored each minute, or less often', () => {
     const logs = (value: unknown) => settings({ target: '/b', logs: value })?.logs;
-    expect([logs('1m'), logs('1h'), logs(undefined)]).toEqual([60_000, 3_600_000, undefined]);
+    expect([logs('1m'), logs('1h'), logs(undefined), logs('never')]).toEqual([
+      60_000,
+      3_600_000,
+      60_000,
+      undefined,
+    ]);
     for (const value of ['30s', '2h', 1, 'often'])
       expect(optionsSchema.safeParse({ backup: { target: '/b', logs: value } }).success).toBe(false);
   });
@@ -68,8 +74,8 @@ describe('the backup target', () => {
         options: optionsSchema.parse({ backup: { target: '/b', at: '02:30', ...more } }),
         config: config(),
       });
-    for (const every of ['1h', '6h', '24h', '7d']) expect(problems({ every })).toEqual([]);
-    expect(problems({})).toEqual([expect.stringContaining('backup.at: a time of day needs an interval')]);
+    for (const every of ['1h', '6h', '24h', '7d', undefined]) expect(problems({ every })).toEqual([]);
+    expect(problems({ every: 'never' })).toEqual([expect.stringContaining('no backup is scheduled')]);
     expect(problems({ every: '30 2 * * *' })).toEqual([expect.stringContaining('already sets the time')]);
     expect(problems({ every: '5h' })).toEqual([expect.stringContaining('backup.at: with every: 5h')]);
   });

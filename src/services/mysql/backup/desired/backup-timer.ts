@@ -1,16 +1,16 @@
 /** The systemd timers on every host that make backups, verify them and archive binary logs (docs/mysql/backups.md). Pure. */
 
+import { areAllUpgraded } from '../../../../cluster/members/upgraded.ts';
 import type { ProfileInput } from '../../../../engine/profile/profile.ts';
 import { backupUnit } from '../../../../model/backup-status.ts';
 import type { Facts } from '../../../../model/facts.ts';
-import { lastKnown } from '../../../../model/reading.ts';
 import { docPage } from '../../../../model/remedies.ts';
 import type { DesiredStage, Want } from '../../../../model/want.ts';
 import { sideStage } from '../../../common/desired-stage.ts';
 import { timerRemoval, timerWants, unitPathOf } from '../../../common/desired-timer.ts';
 import type { Observed } from '../../observed.ts';
 import type { MysqlOptions } from '../../options.ts';
-import { verifyOf } from '../options.ts';
+import { backupOf } from '../options.ts';
 
 /** A service unit that checks whether work is due, and its timer. */
 interface TimerJob {
@@ -128,10 +128,9 @@ export const backupStages = (
   facts: Facts,
   { hasBackupTimer, hasProofTimer, hasLogTimer }: Observed,
 ): readonly DesiredStage[] => {
-  const { every, verify, logs } = options.backup ?? {};
-  const record = lastKnown(facts.roles)?.value;
-  // Until the record is read, the cluster's default is not known.
-  const isUnknown = verify === undefined && every !== undefined && record === undefined;
+  // The runs of backups and logs find out by themselves whether the default schedule may begin.
+  const { schedule, verify, logs } = backupOf(options) ?? {};
+  const mayVerify = options.backup?.verify !== undefined || hasProofTimer === true || areAllUpgraded(facts);
   const stage = (name: string, work: TimerJob, isWanted: boolean, isThere: boolean | undefined) => {
     const files = {
       name: work.unit,
@@ -143,10 +142,8 @@ export const backupStages = (
     return isThere ? [stageOf(name, service, timerRemoval(files))] : [];
   };
   return [
-    ...stage('backups', backups, every !== undefined, hasBackupTimer),
-    ...(isUnknown
-      ? []
-      : stage('proofs', verifications, verifyOf(options, record) !== undefined, hasProofTimer)),
+    ...stage('backups', backups, schedule !== undefined, hasBackupTimer),
+    ...stage('proofs', verifications, verify !== undefined && mayVerify, hasProofTimer),
     ...stage('logs', binaryLogs(logs ?? 0), logs !== undefined, hasLogTimer),
   ];
 };

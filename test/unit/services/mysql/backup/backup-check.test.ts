@@ -1,6 +1,8 @@
 /** Whether there is a backup of late, by what the timed run of this host has left. */
 import { describe, expect, it } from 'vitest';
+import { backupStartFile } from '../../../../../src/model/backup-start.ts';
 import { type BackupJobStatus, backupStatusFile } from '../../../../../src/model/backup-status.ts';
+import type { PeerAnswer } from '../../../../../src/model/peer.ts';
 import { stateDirectory } from '../../../../../src/model/places.ts';
 import {
   type VerificationJobStatus,
@@ -8,7 +10,7 @@ import {
 } from '../../../../../src/model/verification-status.ts';
 import { backupAgeVerdict } from '../../../../../src/services/common/verdict-backup.ts';
 import { checkBackups } from '../../../../../src/services/mysql/backup/check.ts';
-import { timerPath } from '../../../../../src/services/mysql/backup/desired/backup-timer.ts';
+import { timerPath, verifyTimerPath } from '../../../../../src/services/mysql/backup/desired/backup-timer.ts';
 import { optionsSchema } from '../../../../../src/services/mysql/options.ts';
 import { measureSamples } from '../../../../../src/status/reports/metrics.ts';
 import { FakeClock } from '../../../../support/fakes/clock.ts';
@@ -57,9 +59,9 @@ describe('the check of backups', () => {
   it('is made only where there is a schedule, and is unknown until the timer has run', async () => {
     const files = new FakeFiles(new FakeClock());
     const ask = (backup: object) =>
-      checkBackups(optionsSchema.parse({ backup }), files, { wall: now, mono: day });
-    expect(await ask({ target: '/b' })).toEqual([]);
-    expect(await ask({ target: '/b', every: '24h' })).toMatchObject([{ outcome: 'unknown' }]);
+      checkBackups(optionsSchema.parse({ backup }), files, { at: { wall: now, mono: day }, peers: [] });
+    expect(await ask({ target: '/b', every: 'never' })).toEqual([]);
+    expect(await ask({ target: '/b' })).toMatchObject([{ outcome: 'unknown' }]);
     files.put(`${stateDirectory}/${backupStatusFile}`, '{"v": 1');
     expect(await ask({ target: '/b', every: '24h' })).toMatchObject([{ outcome: 'unknown' }]);
     files.put(`${stateDirectory}/${backupStatusFile}`, JSON.stringify(look(80)));
@@ -70,8 +72,8 @@ describe('the check of backups', () => {
     const ask = async (uptime: number, timerAge: number) => {
       const files = new FakeFiles(new FakeClock());
       files.put(timerPath, '', { changedAt: now - timerAge });
-      const options = optionsSchema.parse({ backup: { target: '/b', every: '24h' } });
-      return (await checkBackups(options, files, { wall: now, mono: uptime }))[0]?.outcome;
+      const options = optionsSchema.parse({ backup: { target: '/b', every: '24h', logs: 'never' } });
+      return (await checkBackups(options, files, { at: { wall: now, mono: uptime }, peers: [] }))[0]?.outcome;
     };
     const short = hour / 3;
     const long = hour;
@@ -91,8 +93,8 @@ describe('the check of backups', () => {
       const files = new FakeFiles(new FakeClock());
       const seen: VerificationJobStatus = { v: 1, since: now - day, at: now, ...more };
       files.put(`${stateDirectory}/${verificationStatusFile}`, JSON.stringify(seen));
-      const options = optionsSchema.parse({ backup: { target: '/b', verify: '7d' } });
-      return (await checkBackups(options, files, { wall: now, mono: day }))[0];
+      const options = optionsSchema.parse({ backup: { target: '/b', every: 'never', verify: '7d' } });
+      return (await checkBackups(options, files, { at: { wall: now, mono: day }, peers: [] }))[0];
     };
     const ago = (days: number) => now - days * day;
     const outcomes = async (of: (days: number) => Partial<VerificationJobStatus>) =>
@@ -115,9 +117,10 @@ describe('the check of backups', () => {
   });
 
   it("expects no verification before this host's timer could run", async () => {
-    const options = optionsSchema.parse({ backup: { target: '/b', verify: '7d' } });
+    const options = optionsSchema.parse({ backup: { target: '/b', every: 'never', verify: '7d' } });
     const ask = async (mono: number) =>
-      (await checkBackups(options, new FakeFiles(new FakeClock()), { wall: now, mono }))[0]?.outcome;
+      (await checkBackups(options, new FakeFiles(new FakeClock()), { at: { wall: now, mono }, peers: [] }))[0]
+        ?.outcome;
     expect([await ask(hour), await ask(4 * hour)]).toEqual(['pass', 'unknown']);
   });
 
@@ -131,5 +134,65 @@ describe('the check of backups', () => {
       { name: 'backup_age_seconds', values: [{ labels: { service: 'mysql' }, value: 7_200 }] },
       { values: [{ value: -1 }] },
     ]);
+  });
+});
+
+describe('the default schedule', () => {
+  const held = { because: '/b has no room', remedy: 'make room' };
+  const ask = (backup: object, notes: object, peers: readonly PeerAnswer[] = []) => {
+    const files = new FakeFiles(new FakeClock());
+    files.put(verifyTimerPath, '', { changedAt: now - 2 * day });
+    for (const [name, note] of Object.entries(notes))
+      files.put(`${stateDirectory}/${name}`, JSON.stringify({ v: 1, at: now, ...note }));
+    const options = optionsSchema.parse({ backup: { target: '/b', ...backup } });
+    return checkBackups(options, files, { at: { wall: now, mono: 9 * day }, peers });
+  };
+
+  it('gives the step while it is held back, and changes no outcome', async () => {
+    expect(await ask({}, { [backupStartFile]: { held } })).toMatchObject([
+      {
+        outcome: 'pass',
+        warning: {
+          because: 'there are no scheduled backups yet: /b has no room',
+          remedy: expect.stringMatching(/^make room; .* every: 24h and logs: 1m .* every: never/),
+        },
+      },
+    ]);
+    const notes = { [backupStartFile]: { held }, [backupStatusFile]: look(80) };
+    expect(await ask({ every: '24h', verify: 'never' }, notes)).toMatchObject([
+      { outcome: 'fail', warning: { because: 'there are no archived binary logs yet: /b has no room' } },
+    ]);
+    const [asked] = await ask({ every: '24h', logs: '1m' }, { [backupStartFile]: { held } });
+    expect([asked?.outcome, asked?.warning]).toEqual(['pass', undefined]);
+  });
+
+  it('names an agent that is not upgraded as the reason', async () => {
+    const outdated = { instance: 'i-2', status: {} } as PeerAnswer;
+    const [verdict] = await ask({}, { [backupStartFile]: { held } }, [outdated]);
+    expect(verdict?.warning?.because).toContain('until every agent is upgraded');
+  });
+
+  it('has a day for its first backup, however old the last one by hand is', async () => {
+    const outcome = async (hours: number, status = look(500)) =>
+      (await ask({}, { [backupStartFile]: { since: now - hours * hour }, [backupStatusFile]: status }))[0]
+        ?.outcome;
+    const failed = look(500, { failed: { at: now, because: 'no room' } });
+    expect([await outcome(1), await outcome(25), await outcome(1, failed)]).toEqual(['pass', 'fail', 'fail']);
+  });
+
+  it('only warns of a verification that never had room, unless it was asked for or has worked', async () => {
+    const failed = { id: 'b-1', at: now, because: 'no room', isUnfit: true };
+    const verdict = async (backup: object, note: object) =>
+      (await ask(backup, { [verificationStatusFile]: { since: now - 2 * day, ...note } })).at(-1);
+    expect(await verdict({}, { failed })).toMatchObject({
+      outcome: 'pass',
+      warning: { because: expect.stringMatching(/^the backups are not verified: .*no room/) },
+    });
+    const degraded = [
+      await verdict({ verify: '7d' }, { failed }),
+      await verdict({}, { failed, proved: { id: 'b-0', at: now - day } }),
+      await verdict({}, { failed: { id: 'b-1', at: now, because: 'damaged tables' } }),
+    ];
+    expect(degraded.map((one) => one?.outcome)).toEqual(['degraded', 'degraded', 'degraded']);
   });
 });

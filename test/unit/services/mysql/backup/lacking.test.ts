@@ -170,7 +170,15 @@ describe('what this host saw', () => {
   it('includes the newest backup, since an operator may archive later logs by hand', async () => {
     const [files, sql] = prepared();
     const byHand = async (backup: object) =>
-      (await look(files, sql, 0, {}, { backup: { target: '/backups', ...backup } }))['agent backup logs'];
+      (
+        await look(
+          files,
+          sql,
+          0,
+          {},
+          { backup: { target: '/backups', every: 'never', logs: 'never', ...backup } },
+        )
+      )['agent backup logs'];
     expect(await byHand({})).toBeUndefined();
     const began = Date.UTC(2025, 11, 1, 3);
     const at = Date.UTC(2025, 11, 1, 9);

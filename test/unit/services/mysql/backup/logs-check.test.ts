@@ -14,7 +14,7 @@ import { FakeFiles } from '../../../../support/fakes/files.ts';
 const minute = 60_000;
 const day = 1_440 * minute;
 const now = 1_000 * day;
-const logs = { target: '/b', logs: '1m' };
+const logs = { target: '/b', every: 'never', logs: '1m' };
 
 const ask = async (
   look: Partial<ArchiveJobStatus> | undefined,
@@ -25,7 +25,7 @@ const ask = async (
   files.put(`${stateDirectory}/${backupStatusFile}`, JSON.stringify({ v: 1, since: 0, at: now, newest }));
   if (look !== undefined)
     files.put(`${stateDirectory}/${archiveStatusFile}`, JSON.stringify({ v: 1, at: now, ...look }));
-  return checkBackups(optionsSchema.parse({ backup }), files, { wall: now, mono: uptime });
+  return checkBackups(optionsSchema.parse({ backup }), files, { at: { wall: now, mono: uptime }, peers: [] });
 };
 const since = (minutes: number) => ({ waiting: { position: '0-1-7', since: now - minutes * minute } });
 

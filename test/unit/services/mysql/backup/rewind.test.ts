@@ -4,7 +4,6 @@ import type { Facts } from '../../../../../src/model/facts.ts';
 import { known } from '../../../../../src/model/reading.ts';
 import { afterRewind, nextIncarnation } from '../../../../../src/model/rewind.ts';
 import { rewindStages } from '../../../../../src/services/mysql/backup/desired/rewind.ts';
-import { verifyOf } from '../../../../../src/services/mysql/backup/options.ts';
 import { input, observedBy } from '../../../../support/builders/beginning.ts';
 import * as by from '../../../../support/builders/mysql.ts';
 
@@ -61,22 +60,4 @@ it.each([
     ) ?? [];
   expect(JSON.stringify(stage?.wants)).toMatch(wanted);
   expect(JSON.stringify(stage?.wants)).not.toMatch(unwanted);
-});
-
-it('verification is the default only with every, in a cluster of this release', () => {
-  const of = (defaults: number, more: object) => {
-    const { backup } = input('latest').options;
-    const record = by.record({
-      writers: [by.writerEntry(1, 'i-1', { origin: { defaults, adopted: false } })],
-      opened: [by.openedEntry(1)],
-    });
-    return verifyOf({ backup: backup && { ...backup, ...more } }, record);
-  };
-  const every = 86_400_000;
-  expect([of(2, { every }), of(1, { every }), of(2, {}), of(2, { every, verify: 'never' })]).toEqual([
-    7 * every,
-    undefined,
-    undefined,
-    undefined,
-  ]);
 });

@@ -1,0 +1,17 @@
+/** Tells a database without a backup target that it has no backups. That may be meant, so it is a remark. Pure. */
+import { docPage } from '../../model/remedies.ts';
+import type { OverviewInput } from './input.ts';
+
+const databases = ['mysql', 'postgresql'];
+
+export const noBackupsRemarks = ({ configured = [], here }: OverviewInput): readonly string[] => {
+  // Under `agent up` there are no timers to make any.
+  if (here?.foreground) return [];
+  return databases
+    .filter((database) =>
+      configured.some(({ profile, options }) => profile === database && !options['backup']),
+    )
+    .map(
+      (database) => `there are no backups: set the option backup.target (${docPage(`${database}/backups`)})`,
+    );
+};
