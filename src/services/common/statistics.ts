@@ -6,5 +6,5 @@ export const statisticsOption = z
   .boolean()
   .optional()
   .describe(
-    `PostgreSQL and MariaDB count what each statement costs, as MySQL always does; a change restarts the servers; absent: true in a new cluster (${docPage('slow')})`,
+    `PostgreSQL and MariaDB count what each statement costs, as MySQL always does; a change restarts the servers; absent: true in a cluster, as fixed when it formed (${docPage('slow')})`,
   );

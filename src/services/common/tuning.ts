@@ -6,7 +6,7 @@ export const tuningOption = z
   .boolean()
   .optional()
   .describe(
-    `a cluster's servers get settings for their memory, cores and disk; absent: true in a new cluster (${docPage('tuning')})`,
+    `a cluster's servers get settings for their memory, cores and disk; absent: true, as fixed when the cluster formed (${docPage('tuning')})`,
   );
 
 /** The nearest power of two. Machines of one type report slightly different sizes, and are to get the same settings. */

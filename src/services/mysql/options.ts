@@ -76,7 +76,7 @@ export const optionsSchema = z.strictObject({
     .enum(['lossless', 'semi-sync', 'async', 'default'])
     .optional()
     .describe(
-      `whether a commit waits for a replica: always, for up to 10 s, or never (async, default); absent: lossless in a new cluster of three or more, else async (${docPage('durability')})`,
+      `whether a commit waits for a replica: always, for up to 10 s, or never (async, default); absent: lossless with three voters or more (${docPage('durability')})`,
     ),
   failover: z
     .enum(['orchestrator', 'orchestrator-only', 'agents'])
@@ -88,19 +88,19 @@ export const optionsSchema = z.strictObject({
     .enum(['agents', 'orchestrator'])
     .optional()
     .describe(
-      `with failover: orchestrator, who acts first when a lossless primary crashes or its host is lost; absent: the agents in a new cluster, else Orchestrator (${docPage('mysql/failover')})`,
+      `with failover: orchestrator, who acts first when a lossless primary crashes or its host is lost; absent: the agents (${docPage('mysql/failover')})`,
     ),
   switchover: z
     .enum(['agents', 'orchestrator'])
     .optional()
     .describe(
-      `with failover: orchestrator, who performs agent switchover; absent: the agents in a new cluster, else Orchestrator (${docPage('mysql/failover')})`,
+      `with failover: orchestrator, who performs agent switchover; absent: the agents (${docPage('mysql/failover')})`,
     ),
   crash_failover: z
     .boolean()
     .optional()
     .describe(
-      `a crashed lossless primary stays down until a replica has taken over, so that it needs no copy; absent: true in a new cluster (${docPage('mysql/failover')})`,
+      `a crashed lossless primary stays down until a replica has taken over, so that it needs no copy; absent: true (${docPage('mysql/failover')})`,
     ),
   ...declaredOptions,
   tls: tlsOption,

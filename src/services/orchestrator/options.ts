@@ -39,9 +39,7 @@ export const optionsSchema = z.strictObject({
   raft_firewall: z
     .boolean()
     .optional()
-    .describe(
-      "whether nftables keeps raft's port to Orchestrator on the members; absent: in a new cluster, or with mysql's tls",
-    ),
+    .describe("whether nftables keeps raft's port to Orchestrator on the members; absent: true"),
   mysql_port: port(3306).describe('the port of the database servers'),
   poll_seconds: z
     .int()

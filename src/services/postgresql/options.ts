@@ -62,9 +62,7 @@ export const optionsSchema = z.strictObject({
     .describe(
       "the networks whose clients may log in; absent: this host's subnets, if `listen` is set, and all private networks in a cluster",
     ),
-  tls: tlsOption.describe(
-    'on: clients may use TLS; require: they must; absent: on, but off for a single server whose data release 0.2.0 or earlier created',
-  ),
+  tls: tlsOption.describe('on: clients may use TLS; require: they must; absent: on'),
   directory: path.optional().describe('the folder or mount point that holds the data, in `data` below it'),
   bin: path.optional().describe('the folder of postgres, initdb and psql; no package is installed then'),
   packages: packageList
@@ -104,7 +102,7 @@ export const optionsSchema = z.strictObject({
     .boolean()
     .optional()
     .describe(
-      "with replication: members need a certificate to log in to each other, and check the address in each other's; absent: true for data that release 0.4.0 or a later one created",
+      "with replication: members need a certificate to log in to each other, and check the address in each other's; absent: true",
     ),
   source: sourceSchema
     .optional()

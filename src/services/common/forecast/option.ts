@@ -7,7 +7,7 @@ export const forecastsOption = z
   .enum(['degrade', 'warn'])
   .optional()
   .describe(
-    `what a stop that is near, as by wraparound or a sequence's end, does to the health; absent: degrade in a new cluster (${docPage('forecasts')})`,
+    `what a stop that is near, as by wraparound or a sequence's end, does to the health; absent: degrade (${docPage('forecasts')})`,
   );
 
 export type ForecastsOption = z.output<typeof forecastsOption>;

@@ -7,7 +7,7 @@ export const maxBacklogOption = z
   .union([z.literal('off'), duration(5_000)])
   .optional()
   .describe(
-    `slow the writers before a possible successor needs this long to apply its backlog; off: never; absent: off, but 10s for a saturated primary in a new cluster of MySQL or MariaDB (${docPage('tuning')})`,
+    `slow the writers before a possible successor needs this long to apply its backlog; off: never; absent: off, but 10s for a saturated primary of MySQL or MariaDB (${docPage('tuning')})`,
   );
 
 interface Options {

@@ -5,6 +5,4 @@ import { docPage } from '../../../model/remedies.ts';
 export const diskFailoverOption = z
   .boolean()
   .optional()
-  .describe(
-    `replace a primary whose disk is stalled or nearly full; absent: true in a new cluster (${docPage('failover')})`,
-  );
+  .describe(`replace a primary whose disk is stalled or nearly full; absent: true (${docPage('failover')})`);

@@ -31,7 +31,7 @@ const member = client.extend({
 });
 
 export const serverTlsReport = declareReport("A MySQL or MariaDB server's TLS", {
-  serverTls: member.describe('absent where TLS is off, and before 0.3.0'),
+  serverTls: member.describe('absent where TLS is off'),
 });
 
 export const sqlClientReport = declareReport('The TLS of another service that logs in to MySQL or MariaDB', {
