@@ -41,7 +41,7 @@ export interface BackupSettings extends Timing {
   readonly keep?: Retention | 'all';
   /** What the timers do while the default schedule is held back. Absent if the options leave nothing to it. */
   readonly whileHeld?: Timing;
-  /** Automatic restores accept an unencrypted backup, although the secret has a key. */
+  /** An unencrypted backup may get into the cluster, although the secret has a key. */
   readonly acceptsUnencrypted?: boolean;
   /** The backup that a new cluster without data starts from, as `parseBegin` reads it. Absent: it starts empty. */
   readonly begin?: string;

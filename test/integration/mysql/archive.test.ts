@@ -114,6 +114,10 @@ it('trusts no link and no changed manifest, fetches nothing plain by itself besi
     code: 0,
     stderr: expect.stringContaining('does not prove who made it'),
   });
+  expect(await agent.run(['restore', '--table', 'shop.orders', '--replace', '--yes'])).toMatchObject({
+    code: 4,
+    stderr: expect.stringContaining('backup.accept_unencrypted'),
+  });
 
   await nextSecond();
   const folder = at(`root/backups/orders/backups/${await backUp()}`);

@@ -180,6 +180,10 @@ export const restoreTables = async (options: TableOptions): Promise<BackupReport
     const [table] = restoredTables;
     return { plan, restoredTables, ...(table && { table }), ...(until && { until }) };
   };
-  const [report, more] = await withChosenBackup(options, restoring, isDry ? noLock : undefined);
+  const [report, more] = await withChosenBackup(
+    { ...options, isLive: true },
+    restoring,
+    isDry ? noLock : undefined,
+  );
   return { ...report, ...more };
 };

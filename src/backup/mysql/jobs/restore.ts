@@ -37,6 +37,8 @@ import { lockForOperator } from './verify-lock.ts';
 export interface FetchOptions extends BackupOptions {
   /** If undefined, the newest backup of this incarnation of the cluster. */
   readonly id: string | undefined;
+  /** The data goes into the live cluster. */
+  readonly isLive?: boolean;
   /** The point to restore to; undefined for the backup alone. */
   readonly to?: RestoreGoal | undefined;
   readonly doing: (words: string) => void;
@@ -65,13 +67,13 @@ const backupFor = async (
   return { manifest, steps: [], whole: Number.POSITIVE_INFINITY, isMore };
 };
 
-/** The keys for a restore. Unencrypted data that a timer refuses is only a warning for an operator, who then needs no readable secret. */
+/** The keys for a restore. An operator who only looks at unencrypted data gets a warning, and needs no readable secret. */
 const keysFor = async (
-  { by, doing }: FetchOptions,
+  { by, isLive, doing }: FetchOptions,
   target: Target,
   stored: readonly Pick<Manifest, 'id' | 'encryption'>[],
 ): Promise<Keys> => {
-  if (by === 'timer') return unattendedKeys(target);
+  if (by === 'timer' || isLive) return unattendedKeys(target);
   const plain = stored.filter(({ encryption }) => encryption === undefined);
   const keys =
     plain.length < stored.length

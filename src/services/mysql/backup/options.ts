@@ -69,7 +69,7 @@ export const backupSchema = z
     accept_unencrypted: z
       .boolean()
       .describe(
-        'allow automatic restores of unencrypted backups and logs although the secret has an encryption key',
+        'allow unencrypted backups and logs into the cluster although the secret has an encryption key',
       )
       .optional(),
     scratch: parsed(
