@@ -25,11 +25,6 @@ export const databaseDefaults = {
     gives:
       'MySQL and MariaDB: tables and events that a failover would harm degrade the cluster, and so do roles that can write on a replica.',
   },
-  verifiedBackups: {
-    since: 2,
-    gives: 'MySQL and MariaDB: scheduled backups are verified by a test restore.',
-    otherwise: '`backup.verify: 7d`',
-  },
   tls: {
     since: 3,
     gives: 'The servers offer TLS. A server whose data was adopted does not get this default.',
