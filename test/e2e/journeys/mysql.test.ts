@@ -1,4 +1,4 @@
-/** The short life of a MySQL cluster whose agents fail over without Orchestrator, under one ledger. */
+/** The short life of a MySQL cluster whose agents fail over by default, under one ledger. */
 
 import { expect } from 'vitest';
 import { agentYaml, hurried, withoutOrchestrator } from '../../../lab/cluster/cluster.ts';
@@ -25,7 +25,10 @@ import { findsTheBlocker } from '../../support/journey/sessions.ts';
 import { operate } from '../../support/journey/steps.ts';
 
 const options = `profile: mysql\n    options:\n      backup: { target: ${backupTarget} }\n`;
-const yaml = hurried(withoutOrchestrator(agentYaml.replace('profile: mysql\n', options)));
+const yaml = hurried(withoutOrchestrator(agentYaml.replace('profile: mysql\n', options))).replace(
+  '      failover: agents\n',
+  '',
+);
 
 const step = beginJourney({ name: 'journey-mysql', server: 'mysql', yaml });
 
