@@ -6,6 +6,9 @@ export const otherOf = (key: string): string => `${key}-other`;
 /** Names the last step of the rotation of `key`. */
 export const markerOf = (key: string): string => `${key}-rotation`;
 
+/** Agents derive these while the secret lacks them. Every host reads them, so that a rotation which stores one can tell who has seen that. */
+export const derivableKeys = ['tls', 'pulsar-tls', 'pulsar-tokens'] as const;
+
 export const backupKey = 'backup-encryption';
 
 /** The name of the nth newest key that backups were encrypted with before, from 1. */

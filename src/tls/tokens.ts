@@ -1,8 +1,17 @@
-/** Signs Pulsar's tokens. */
+/** Signs Pulsar's tokens, and derives a key for that. */
 import { type KeyObject, sign } from 'node:crypto';
 import { p256 } from '@noble/curves/nist.js';
 import type { Secret } from '../model/secret.ts';
-import { hmac, idOf, publicTokenKey, secretFor, signingKeyIn } from './keys.ts';
+import { hmac, idOf, keyPairFrom, publicTokenKey, secretFor, signingKeyIn } from './keys.ts';
+
+/** By the id of the seed. Every pass asks for the same. */
+const derived = new Map<string, Secret>();
+
+/** A private key, so that brokers and proxies get only the public half. */
+export const tokenKeyFrom = (seed: Secret): Secret =>
+  derived.getOrInsertComputed(idOf(seed), () =>
+    secretFor('pulsar-tokens', keyPairFrom(p256, seed, 'hostkeel pulsar-tokens').key),
+  );
 
 /** Deterministic, because another token would restart its server. */
 const signatureOf = (key: KeyObject, bytes: Buffer): Buffer =>

@@ -36,7 +36,7 @@ const kinds: { readonly [key: string]: KeyKind } = {
   tls: {
     restarts: 'Orchestrator or Pulsar',
     bytes: 32,
-    task: 'give clients that verify the server both authorities, which agent authority prints',
+    task: 'give clients that verify the server both authorities, which agent authority prints; Pulsar\'s clients also need new tokens, unless the secret has "pulsar-tokens"',
   },
   monitor: account,
   replication: account,

@@ -2,7 +2,7 @@
 import type { Clock } from '../../host/clock/port.ts';
 import { reveal } from '../../host/reveal.ts';
 import { OperatorError } from '../../model/errors.ts';
-import { otherOf } from '../../model/key-names.ts';
+import { derivableKeys, otherOf } from '../../model/key-names.ts';
 import type { Secret } from '../../model/secret.ts';
 import type { SecretEditor } from '../../providers/secrets/editors.ts';
 import { keyIds } from '../../providers/secrets/ids.ts';
@@ -50,7 +50,7 @@ const behind = (
 ): readonly string[] => {
   const wanted = keyIds(bundleOf(text, key));
   const pair = [key, otherOf(key)];
-  const isReadByAll = [...purposes, 'tls'].includes(key);
+  const isReadByAll = [...purposes, ...derivableKeys].some((one) => one === key);
   if (!isReadByAll && members.every(({ keys }) => keys !== undefined && keys.ids[key] === undefined))
     throw new OperatorError(
       'refused',

@@ -2,15 +2,16 @@
  * The three edits of the secret that rotate a key: add the new value as KEY-other, swap the two, remove the old one. KEY-rotation
  * names the last edit and is written with it, so that a rotation can go on from any machine.
  */
+import { generateKeyPairSync } from 'node:crypto';
 import { reveal } from '../../host/reveal.ts';
 import { isFields } from '../../lib/json.ts';
 import { OperatorError } from '../../model/errors.ts';
 import { backupKey, formerBackupKey, formerBackupKeys, markerOf, otherOf } from '../../model/key-names.ts';
 import { strongValue } from '../../model/key-strength.ts';
-import { docPage } from '../../model/remedies.ts';
 import { deriveSecret, keepOne, Secret, type SecretBundle } from '../../model/secret.ts';
 import { maxSecretBytes, parseBundle } from '../../providers/secrets/parse.ts';
 import { isOfKeyPair, pulsarSeedFrom, tlsSeedFrom } from '../../tls/keys.ts';
+import { tokenKeyFrom } from '../../tls/tokens.ts';
 import { type KeyKind, newValue } from './kinds.ts';
 
 export type Step = 'add' | 'swap' | 'remove';
@@ -37,6 +38,7 @@ const derivedKeys = (key: string, { credentials }: SecretBundle): Entries => {
     return { tls: reveal([tlsSeedFrom(peer)]) };
   const tls = credentials['tls']?.password ?? (peer && tlsSeedFrom(peer));
   if (key === 'pulsar-tls' && tls && !credentials[key]) return { [key]: reveal([pulsarSeedFrom(tls)]) };
+  if (key === 'pulsar-tokens' && tls && !credentials[key]) return { [key]: reveal([tokenKeyFrom(tls)]) };
   const api = 'orchestrator-api';
   return (key === 'orchestrator' || key === api) && topology && !credentials[api]
     ? { [api]: { username: 'hostkeel', password: reveal([deriveSecret(topology, api)]) } }
@@ -54,6 +56,11 @@ export const exposedBy = (key: string, bundle: SecretBundle): string | undefined
     : undefined;
 };
 
+const newPrivateKey = (): string =>
+  generateKeyPairSync('ec', { namedCurve: 'P-256' })
+    .privateKey.export({ type: 'pkcs8', format: 'pem' })
+    .toString();
+
 const add = (entries: Entries, key: string, bundle: SecretBundle, kind: KeyKind): Entries => {
   const derived = derivedKeys(key, bundle);
   const current = bundle.credentials[key]?.password;
@@ -63,13 +70,13 @@ const add = (entries: Entries, key: string, bundle: SecretBundle, kind: KeyKind)
       `the secret ${bundle.name} has no key "${key}"`,
       'agent keys status lists its keys',
     );
-  if (key === 'pulsar-tokens' && current && isOfKeyPair(current))
-    throw new OperatorError(
-      'refused',
-      `"${key}" is a private key, so you have to make the next one`,
-      `see A value of your own in ${docPage('keys')}`,
-    );
-  return { ...entries, [otherOf(key)]: newValue(kind), [markerOf(key)]: 'added' };
+  // With a shared secret in its place, the servers could make tokens.
+  const isPrivate = key === 'pulsar-tokens' && (current === undefined || isOfKeyPair(current));
+  return {
+    ...entries,
+    [otherOf(key)]: isPrivate ? newPrivateKey() : newValue(kind),
+    [markerOf(key)]: 'added',
+  };
 };
 
 const swap = (entries: Entries, key: string, bundle: SecretBundle): Entries => {

@@ -8,7 +8,7 @@ import { invisible } from '../../lib/characters.ts';
 import { isFields, parseJson } from '../../lib/json.ts';
 import { distance } from '../../lib/suggest.ts';
 import { ProviderError } from '../../model/errors.ts';
-import { cloneKeysIn, formerBackupKeys, otherOf } from '../../model/key-names.ts';
+import { cloneKeysIn, derivableKeys, formerBackupKeys, otherOf } from '../../model/key-names.ts';
 import { weakKeys } from '../../model/key-strength.ts';
 import { webhookKey } from '../../model/notification.ts';
 import { type Credential, Secret, type SecretBundle } from '../../model/secret.ts';
@@ -131,9 +131,9 @@ export const parseBundle = (
     new ProviderError('invalid', `the secret ${name} ${what}`, remedy(name, keys));
   const parsed = parseObject(text, wrong);
   const extra = [
-    'tls',
+    ...derivableKeys,
     webhookKey,
-    ...[...main, 'tls'].map(otherOf),
+    ...[...main, ...derivableKeys].map(otherOf),
     ...formerBackupKeys(parsed),
     ...cloneKeysIn(parsed),
   ];
@@ -145,7 +145,7 @@ export const parseBundle = (
   const used = ours.filter((purpose) => Object.hasOwn(parsed, purpose));
   if (used.length === 0 && !mayBeEmpty) throw wrong(`has none of the keys ${ours.join(', ')}`);
   const logins = used.map((purpose): readonly [string, Credential] => {
-    const owner = [...main, 'tls'].find((key) => otherOf(key) === purpose) ?? purpose;
+    const owner = [...main, ...derivableKeys].find((key) => otherOf(key) === purpose) ?? purpose;
     const login = loginOf(loginOf(owner, parsed[owner])?.username ?? owner, parsed[purpose]);
     if (login === undefined) throw wrong(`has a key "${purpose}" that is ${unfit(parsed[purpose])}`);
     const password = new Secret(`${name}/${purpose}`, version, login.password);

@@ -9,7 +9,8 @@ import { Secret } from '../../../../src/model/secret.ts';
 import { keyIds } from '../../../../src/providers/secrets/ids.ts';
 import { apiAuth, pickSecrets } from '../../../../src/services/orchestrator/desired-files.ts';
 import type { KeysReport, MemberKeys } from '../../../../src/status/reports/keys.ts';
-import { tlsSeedFrom } from '../../../../src/tls/keys.ts';
+import { publicTokenKey, secretFor, tlsSeedFrom } from '../../../../src/tls/keys.ts';
+import { tokenKeyFrom } from '../../../../src/tls/tokens.ts';
 
 const secretOf = (text: string): Secret => new Secret('orders', '1', text);
 
@@ -108,6 +109,16 @@ it.each(['tls', 'pulsar-tls', 'pulsar-tokens', 'backup-encryption'])(
   },
 );
 
+it("stores Pulsar's derived token key, and follows it with another private key", async () => {
+  const { run, stored } = cluster({ peer: 'p' });
+  await run('pulsar-tokens', { ready: false });
+  const derived = reveal([tokenKeyFrom(tlsSeedFrom(secretFor('peer', 'p')))]);
+  expect(stored()['pulsar-tokens']).toBe(derived);
+  await run('pulsar-tokens', { begins: false });
+  expect(stored()['pulsar-tokens']).not.toBe(derived);
+  expect(publicTokenKey(secretFor('key', stored()['pulsar-tokens']))?.algorithm).toBe('ES256');
+});
+
 it("keeps user names, the API's derived login, and what other tools have stored", async () => {
   const { run, stored, bundle, versions } = cluster(
     '\uFEFF{"orchestrator":{"username":"orc","password":"old","host":"x"},"serial":12345678901234567890123}',
@@ -141,7 +152,6 @@ it.each([
   ['peer', { peer: 'a', tls: true }, 'is not a key'],
   ['peer', { peer: 'a', filler: 'x'.repeat(65_500) }, 'would be longer'],
   ['monitor', { peer: 'a' }, 'has no key "monitor"'],
-  ['pulsar-tokens', { 'pulsar-tokens': '-----BEGIN PRIVATE KEY-----' }, 'is a private key'],
 ])('refuses, and changes nothing (%#)', async (key, secret, why) => {
   const { run, versions } = cluster(secret);
   await expect(run(key)).rejects.toThrow(why);
