@@ -77,7 +77,7 @@ export const javaSourceImage = async (
   const image = tools.length === 0 ? bare : await withPackages(bare, 'tools', tools);
   return withRepository(
     await withPackage(image, deb),
-    await packageFiles(image, [distributions[distribution].java]),
+    await packageFiles(image, [distributions[distribution].java, 'nftables']),
   );
 };
 

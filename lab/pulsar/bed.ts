@@ -1,5 +1,4 @@
 /** The Pulsar cluster of the bed, the demo, the soak and the bench: small servers, with their data on disks of their own. */
-import { generateKeyPairSync } from 'node:crypto';
 import { stringify } from 'yaml';
 import { brokerSettings } from '../../test/support/pulsar/frugal.ts';
 import { hook, pulsarImage } from '../../test/support/pulsar/hosts.ts';
@@ -23,7 +22,7 @@ export type Service = 'zookeeper' | 'bookkeeper' | 'broker';
 
 export interface PulsarOptions {
   readonly name: string;
-  /** TLS, and no client without a token. */
+  /** The default: only TLS, and no client without a token. */
   readonly secure: boolean;
   /** Hosts, each with ZooKeeper and a bookie. Default 3. */
   readonly size?: number;
@@ -47,12 +46,11 @@ export interface PulsarBed {
 export const pulsarYaml = ({ secure, size = 3, settings = {} }: PulsarOptions): string => {
   const service = (profile: Service, options: object, preset: object = {}) => ({
     profile,
-    options: { ...options, settings: { ...preset, ...settings[profile] } },
+    options: { ...options, ...(!secure && { tls: 'off' }), settings: { ...preset, ...settings[profile] } },
   });
   const broker = {
     heap: '256MiB',
     direct_memory: '192MiB',
-    ...(secure && { tokens: { anonymous: 'refused', super_users: ['admin'] } }),
     tenants: {
       shop: {
         namespaces: {
@@ -73,7 +71,6 @@ export const pulsarYaml = ({ secure, size = 3, settings = {} }: PulsarOptions): 
       zookeeper: service('zookeeper', {
         heap: '96MiB',
         data: diskPaths.ZooKeeper,
-        ...(!secure && { tls: 'off' }),
       }),
       bookkeeper: service('bookkeeper', {
         heap: '160MiB',
@@ -91,11 +88,6 @@ export const pulsarYaml = ({ secure, size = 3, settings = {} }: PulsarOptions): 
 const tagsOf = (hasBroker: boolean): { readonly [name: string]: string } =>
   hasBroker ? {} : { 'hostkeel:services': 'zookeeper,bookkeeper' };
 
-const tokenKey = (): string =>
-  generateKeyPairSync('ec', { namedCurve: 'P-256' })
-    .privateKey.export({ type: 'pkcs8', format: 'pem' })
-    .toString();
-
 /** Blank hosts in three zones, not booted. */
 export const layPulsarBed = async (options: PulsarOptions): Promise<PulsarBed> => {
   const { name, secure, size = 3, brokers = size, memoryMb = 1536, detached = false } = options;
@@ -112,7 +104,6 @@ export const layPulsarBed = async (options: PulsarOptions): Promise<PulsarBed> =
   try {
     await aws.world.putSecret(pulsarSecretName, {
       peer: secrets.peer,
-      ...(secure && { 'pulsar-tokens': tokenKey() }),
     });
     await spreadOverZones({ aws, hosts });
     for (const host of hosts) {

@@ -4,6 +4,8 @@ image: pulsar-base
 tags: { server: pulsar-4.0, collation: none }
 packages:
   - { name: openjdk-17-jre-headless, version: "17.*" }
+  # Keeps local users from the bookie's admin port.
+  - { name: nftables, version: "*" }
 archives:
   # The checksum is that of org.apache.pulsar:pulsar-server-distribution:4.0.8 (tar.gz, bin) as Maven has it. Where the
   # archive's file was packed apart from that, the image is refused and both sums are told: compare with the .sha512 beside it.

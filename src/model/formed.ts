@@ -6,6 +6,27 @@
 /** What a cluster stores that forms now. */
 export const formedNow = { database: 8, pulsar: 3 } as const;
 
+export interface PulsarFacts {
+  /** It formed with tokens and without a plain port, unless its options said otherwise. So it needs no change-over. */
+  readonly wasSecured: boolean;
+  /** Loading a topic also lets its broker delete it as inactive. */
+  readonly loadsIdleTopics: boolean;
+  /** A grant on a topic is revoked if it exceeds the namespace's declared grants. */
+  readonly boundsGrants: boolean;
+  /** Also before a change-over, its servers give up a dead host soon, and a bookie's unit has `Restart=always`. */
+  readonly hadShortTimeouts: boolean;
+  /** Also before a change-over, its brokers store more gaps between acknowledgements than Pulsar's default. */
+  readonly storedManyGaps: boolean;
+}
+
+export const pulsarFactsOf = (stored = 0): PulsarFacts => ({
+  wasSecured: stored >= 3,
+  loadsIdleTopics: stored >= 2,
+  boundsGrants: stored >= 2,
+  hadShortTimeouts: stored >= 1,
+  storedManyGaps: stored >= 2,
+});
+
 export interface DatabaseFacts {
   /** Commits are lossless also before a change-over. */
   readonly wasLossless: boolean;

@@ -166,14 +166,16 @@ export interface SlotEntry {
   readonly at: string;
 }
 
-/** The defaults that a Pulsar cluster got when it formed. */
+/** How a Pulsar cluster formed. */
 export type PulsarOrigin = {
-  /** Their generation; 0 for a cluster of an earlier release. */
+  /** `formed.ts` decodes it. A cluster without an origin has 0. */
   readonly defaults: number;
   /** Servers without the option have TLS. */
   readonly tls: boolean;
   /** Why they have none. */
   readonly because?: string;
+  /** The parts of the change-over that it has made. */
+  readonly changes?: readonly string[];
 };
 
 /** A claim of a task that runs once per cluster. The highest epoch counts. The next is claimed when the holder is gone. */

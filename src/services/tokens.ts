@@ -8,6 +8,9 @@ import { seedsIn, Unusable } from '../tls/sources.ts';
 import { tokenFor } from '../tls/tokens.ts';
 import { some } from './common/declared/verdict.ts';
 import { optionsSchema as brokerSchema } from './pulsar/broker/options.ts';
+import { withDefaultOptions } from './pulsar/origin/default-options.ts';
+import { withSeeds } from './pulsar/origin/seed.ts';
+import { keptOrigin } from './pulsar/origin/with-origin.ts';
 import { goalOf, signsTokens } from './pulsar/security/goal.ts';
 import { notedIn } from './pulsar/security/observed.ts';
 import { ownRole, proxyRole, role as roleName, secretKeys } from './pulsar/security/options.ts';
@@ -16,6 +19,17 @@ import { tokenKeyOf } from './pulsar/security/sources.ts';
 import { namespacesOf } from './pulsar/tenants/options.ts';
 
 export const [tokenKey] = secretKeys.tokens;
+
+/** The configuration with the options that its cluster has by default, and the secret with the keys that are derived. */
+export const withDefaults = <F extends Pick<Facts, 'at' | 'secrets' | 'roles' | 'state'>>(
+  config: AgentConfig,
+  facts: F,
+) => {
+  const origin = Object.keys(config.services)
+    .map((service) => keptOrigin(service, facts))
+    .find(Boolean);
+  return { config: origin ? withDefaultOptions(config, origin) : config, facts: withSeeds(facts, origin) };
+};
 
 /** Throws unless this role can get a token here. */
 export const checkTokenRequest = (config: AgentConfig, role: string): void => {
@@ -35,7 +49,7 @@ export const checkTokenRequest = (config: AgentConfig, role: string): void => {
     throw new OperatorError(
       'config',
       'no service of this configuration takes tokens',
-      `run it where Pulsar's broker has the option tokens (${docPage('pulsar/security')})`,
+      `run it on a member of the brokers' group, once the cluster has formed and has tokens (${docPage('pulsar/security')})`,
     );
 };
 

@@ -119,7 +119,7 @@ it.each([
   ['an older', 'on-failure', false],
 ])('the bookie of %s cluster has Restart=%s', (_, restart, isNew) => {
   const input = bookkeeper.input({});
-  const options = { ...input.options, defaults: Number(isNew) };
+  const options = { ...input.options, origin: { defaults: Number(isNew) } };
   const files = bookkeeperProfile.render({ ...input, options }, sampleHostOf(input.config));
   expect(textOf(files)).toContain(`\nRestart=${restart}\n`);
 });

@@ -156,7 +156,12 @@ export const isSlot = entryGuard<SlotEntry>({
   at: line,
 });
 
-export const pulsarOrigin = z.object({ defaults: count, tls: z.boolean(), because: text.exactOptional() });
+export const pulsarOrigin = z.object({
+  defaults: count,
+  tls: z.boolean(),
+  because: text.exactOptional(),
+  changes: z.array(text).readonly().exactOptional(),
+});
 
 export const isOnce = entryGuard<OnceEntry>({
   service,

@@ -30,7 +30,7 @@ type BrokerCheck =
 
 type ClientCheck = 'lookup' | 'web';
 
-type SecurityCheck = 'certificate' | 'encryption' | 'privileges' | 'tls' | 'tokens';
+type SecurityCheck = 'certificate' | 'defaults' | 'encryption' | 'privileges' | 'tls' | 'tokens';
 
 type SharedCheck = 'disk' | 'identity' | 'listen' | 'settings' | 'versions';
 

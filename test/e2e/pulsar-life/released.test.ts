@@ -1,108 +1,144 @@
-/** A Pulsar cluster that release 0.3.0 formed gets the present agent under load, and keeps the defaults that it had. */
+/** The stored Pulsar cluster of release 0.6.0 is upgraded host by host under load, changes over by itself, and loses a host before and after. */
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect } from 'vitest';
-import { parseDocument } from 'yaml';
 import type { Host } from '../../../lab/bed/index.ts';
-import { must } from '../../../lab/bed/run.ts';
-import { untilConverged } from '../../../lab/cluster/look.ts';
+import { untilAnswered } from '../../../lab/cluster/look.ts';
+import { laySuccessor } from '../../../lab/cluster/successor.ts';
 import { presentDeb } from '../../../lab/package/packages.ts';
-import { releasedDeb } from '../../../lab/package/released.ts';
-import { layPulsarBed, namespace, type PulsarBed, pulsarYaml } from '../../../lab/pulsar/bed.ts';
+import { storedCluster } from '../../../lab/package/stored.ts';
+import { storedTopic } from '../../../lab/package/stored-pulsar.ts';
+import { namespace, type PulsarBed } from '../../../lab/pulsar/bed.ts';
 import { shortfallsIn, startTraffic, type Traffic } from '../../../lab/pulsar/traffic.ts';
-import { untilChecked, untilFlowing, untilHealthy, untilNoticed } from '../../../lab/pulsar/waits.ts';
+import { untilChecked, untilFlowing, untilNoticed } from '../../../lab/pulsar/waits.ts';
 import { shownOf } from '../../support/failover/restart.ts';
 import { operate, stepsWith } from '../../support/journey/steps.ts';
+import { createPlainly, frugalJava } from '../../support/pulsar/hosts.ts';
+import { overlapping, restartsOf, untilAtRest, whileProgressing } from '../../support/pulsar/rolls.ts';
+import { openOn } from '../../support/pulsar/strangers.ts';
 
-const commit = '289bc3a';
-const options = { name: 'pulsar-old', secure: false, brokers: 2 };
-const patiently = { timeout: 600_000, interval: 2_000 };
-const slow = { timeoutMs: 600_000 };
-const step = stepsWith(async () => undefined);
+const commit = '2edc340f';
+const patienceMs = 600_000;
+const all = ['zookeeper', 'bookie', 'admin port'];
 
 let pulsar: PulsarBed;
+let deb: string;
 let traffic: Traffic;
+const step = stepsWith(() => untilFlowing(traffic, {}), 1_800_000);
+const hosts = (): readonly Host[] => pulsar.cluster.bed.hosts;
 const host = (number: number): Host => pulsar.cluster.bed.host(`orders-${number}`);
+const open = (one: Host) => openOn(pulsar.cluster.bed, one);
 
-/** It says nothing of TLS, which a new cluster would then have. */
-const configure = (one: Host): Promise<void> => {
-  const yaml = parseDocument(pulsarYaml(options));
-  yaml.deleteIn(['services', 'zookeeper', 'options', 'tls']);
-  yaml.deleteIn(['services', 'broker', 'options', 'tenants']);
-  return one.writeFile('/etc/hostkeel/agent.yaml', String(yaml));
+const upgrade = async (one: Host): Promise<void> => {
+  const old = await shownOf(one, 'hostkeel', 'MainPID');
+  copyFileSync(deb, join(one.root, 'srv/agent.deb'));
+  await one.run(['dpkg', '--force-unsafe-io', '--install', '/srv/agent.deb'], { timeoutMs: patienceMs });
+  await expect
+    .poll(() => shownOf(one, 'hostkeel', 'MainPID'), { timeout: patienceMs, interval: 2_000 })
+    .not.toBe(old);
 };
 
-const create = (path: string, body: object): Promise<string> =>
-  must([
-    ...['nsenter', `--net=/proc/${host(1).leaderPid()}/ns/net`],
-    ...[
-      'curl',
-      '-sSL',
-      '--noproxy',
-      '*',
-      '--fail-with-body',
-      '-X',
-      'PUT',
-      `http://127.0.0.1:8080/admin/v2/${path}`,
-    ],
-    ...['-H', 'Content-Type: application/json', '-d', JSON.stringify(body)],
-  ]);
-
-const processes = () =>
-  Promise.all(
-    (['zookeeper', 'bookkeeper', 'broker'] as const).flatMap((service) =>
-      pulsar
-        .hostsWith(service)
-        .map(async (one) => `${service} ${await shownOf(one, `hostkeel-${service}`, 'InvocationID')}`),
-    ),
-  );
-
-beforeAll(async () => {
-  const debs = { old: await releasedDeb(commit), new: await presentDeb() };
-  pulsar = await layPulsarBed(options);
-  for (const one of pulsar.cluster.hosts) {
-    for (const [name, deb] of Object.entries(debs)) copyFileSync(deb, join(one.root, `srv/${name}.deb`));
-    await must(['chroot', one.root, 'dpkg', '--force-unsafe-io', '--install', '/srv/old.deb'], slow);
-    await configure(one);
-  }
-}, 1_800_000);
-afterAll(() => pulsar?.cluster.down(), 120_000);
-
-step('the old release forms a cluster', async () => {
-  const { bed, hosts } = pulsar.cluster;
-  await bed.bootAll('started');
-  for (const one of hosts) expect(await operate(one, 'version')).toContain(commit);
-  await untilConverged(hosts, slow.timeoutMs);
-  await create('tenants/shop', { allowedClusters: ['orders'] });
-  await create(`namespaces/${namespace}`, {
-    retention_policies: { retentionTimeInMinutes: -1, retentionSizeInMB: -1 },
-  });
-  traffic = await startTraffic(pulsar, { name: 'kept', everyMs: 500, quick: true });
-  await untilFlowing(traffic, {});
-});
-
-step('the agents are upgraded one by one, and no server restarts', async () => {
-  const before = await processes();
-  for (const one of pulsar.cluster.hosts) {
-    const old = await shownOf(one, 'hostkeel', 'MainPID');
-    await one.run(['dpkg', '--force-unsafe-io', '--install', '/srv/new.deb'], slow);
-    await expect.poll(() => shownOf(one, 'hostkeel', 'MainPID'), patiently).not.toBe(old);
-    await untilConverged(pulsar.cluster.hosts, slow.timeoutMs);
-  }
-  await untilChecked(host(1), {});
-  await untilHealthy(host(1), {});
-  expect(await processes()).toEqual(before);
-  await expect.poll(() => shownOf(host(1), 'hostkeel-bookkeeper', 'Restart'), patiently).toBe('always');
-});
-
-step('a blank host of the present release joins without TLS, and no message is lost', async () => {
-  const lost = host(3);
+/** The group's image still has the old release. */
+const replace = async (lost: Host): Promise<Host> => {
   await lost.pullPlug();
   await untilNoticed(host(1), lost, {});
   const heir = await pulsar.replace(lost, lost.address);
   await heir.boot('started');
-  await untilHealthy(heir, {});
-  expect(await heir.readFile('/opt/pulsar/conf/zookeeper.conf')).not.toContain('sslQuorum=true');
-  await untilFlowing(traffic, {});
+  expect(await operate(heir, 'version')).toContain(commit.slice(0, 7));
+  return heir;
+};
+
+const untilSaid = (what: string, code = 0) => untilAnswered(host(1), ['status'], code, what, patienceMs);
+
+const untilClosed = async (): Promise<void> => {
+  const hasRule = async (one: Host) =>
+    (await one.exec(['nft', 'list', 'table', 'inet', 'hostkeel_bookie'])).code === 0;
+  await whileProgressing('all bookies have restarted', hosts(), async () =>
+    (await Promise.all(hosts().map(hasRule))).every(Boolean),
+  );
+  await untilAtRest(hosts());
+  for (const one of hosts()) expect(await open(one)).toEqual([]);
+};
+
+beforeAll(async () => {
+  deb = await presentDeb();
+  const cluster = await storedCluster(commit, 'pulsar');
+  pulsar = {
+    cluster,
+    secure: false,
+    hostsWith: () => cluster.bed.hosts,
+    replace: (lost, address) => laySuccessor(cluster, lost, address),
+  };
+}, 1_800_000);
+afterAll(() => pulsar?.cluster.down(), 120_000);
+
+step('the stored cluster starts, and admits anybody', async () => {
+  await pulsar.cluster.bed.bootAll('started');
+  await untilAtRest(hosts());
+  expect(await open(host(1))).toEqual(all);
+  await createPlainly(host(1), namespace);
+  traffic = await startTraffic(pulsar, { name: 'kept', everyMs: 1_000, quick: true });
+});
+
+step('two agents are upgraded, no server restarts, and status says what is coming', async () => {
+  const began = Date.now();
+  for (const one of [host(1), host(2)]) {
+    await upgrade(one);
+    await untilAtRest(hosts());
+  }
+  const said = await untilSaid('the agent has to be upgraded on orders-3');
+  expect(said).toMatch(/will change over.*take only TLS.*agent pause --cluster/s);
+  expect(await restartsOf(hosts(), began)).toEqual([]);
+});
+
+step('the third host is lost, and one of the old release takes its place', async () => {
+  await replace(host(3));
+  await untilAtRest(hosts());
+  await untilSaid('would be survived.');
+});
+
+step('nothing changes while the cluster is paused, although the last agent is upgraded', async () => {
+  const began = Date.now();
+  await operate(host(1), 'pause --cluster --for 1h');
+  await upgrade(host(4));
+  await expect
+    .poll(async () => (await host(1).exec(['agent', 'status'])).stdout, {
+      timeout: patienceMs,
+      interval: 3_000,
+    })
+    .toContain('That waits: the cluster or one of its hosts is paused');
+  for (const _ of [1, 2]) await untilChecked(host(1), {});
+  expect(await restartsOf(hosts(), began)).toEqual([]);
+  expect(await open(host(1))).toEqual(all);
+});
+
+step('ZooKeeper and the bookies close one at a time, and the brokers stay open', async () => {
+  const began = Date.now();
+  await operate(host(1), 'resume --cluster');
+  await untilClosed();
+  const restarts = await restartsOf(hosts(), began);
+  console.log(restarts.map(({ service, host }) => `${service} ${host}`).join(', '));
+  expect(overlapping(restarts)).toEqual([]);
+  expect(restarts.map(({ service }) => service)).not.toContain('broker');
+  expect(await untilSaid('the brokers admit anybody')).not.toContain('will change over');
+});
+
+step('a host of the old release joins, and status reports it until its agent is upgraded', async () => {
+  const heir = await replace(host(4));
+  await untilSaid(`an outdated agent lets anybody into zookeeper, bookkeeper on ${heir.name}`, 1);
+  await untilAnswered(heir, ['status'], 1, '3 of 3 brokers write and read a message', patienceMs);
+  await upgrade(heir);
+  await untilClosed();
+});
+
+stepsWith(async () => undefined)('no message is lost, neither a new one nor a stored one', async () => {
   expect(shortfallsIn(await traffic.finish())).toEqual([]);
+  const { topic, subscription, messages, acknowledged } = storedTopic;
+  const consume = ['consume', topic, '-s', subscription, '-n', String(messages - acknowledged)];
+  const read = await host(1).run(['env', frugalJava, '/opt/pulsar/bin/pulsar-client', ...consume], {
+    timeoutMs: patienceMs,
+  });
+  expect(read.match(/order-\d+/g)).toEqual(
+    Array.from({ length: messages - acknowledged }, (_, at) => `order-${acknowledged + at + 1}`),
+  );
 });

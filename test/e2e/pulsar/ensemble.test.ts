@@ -18,7 +18,7 @@ const yaml = (expected: number): string => `cluster:
 secrets: { provider: aws-secrets-manager, credentials: ${secretName} }
 roles: { provider: ssm }
 timing: { cycle: 6s, discovery: 10s, restart_interval: 5s }
-services: { zookeeper: { profile: zookeeper, options: { heap: 64MiB } } }
+services: { zookeeper: { profile: zookeeper, options: { heap: 64MiB, tls: off } } }
 `;
 
 let bed: Bed;

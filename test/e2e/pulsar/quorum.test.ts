@@ -9,7 +9,7 @@ const yaml = `cluster: { name: orders, provider: aws-asg, expected: 3 }
 secrets: { provider: aws-secrets-manager, credentials: ${secretName} }
 roles: { provider: ssm }
 timing: { cycle: 10s, discovery: 10s, restart_interval: 1h }
-services: { zookeeper: { profile: zookeeper, options: { heap: 64MiB } } }
+services: { zookeeper: { profile: zookeeper, options: { heap: 64MiB, tls: off } } }
 `;
 const unit = 'hostkeel-zookeeper.service';
 const data = '/var/lib/zookeeper';

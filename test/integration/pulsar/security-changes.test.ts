@@ -70,7 +70,7 @@ it('changes to the own authority and to another token key, and keeps neither of 
 
 it('goes back to plain connections, removes its keys, and has every message', async () => {
   configureAll(lab, servers, { tls: 'off' });
-  configureAll(lab, ['broker'], { tokens: undefined });
+  configureAll(lab, ['broker'], { tokens: 'off' });
   configureAll(lab, ['pulsar-client'], { role: undefined });
   await change();
   await send('third');

@@ -2,6 +2,7 @@
 
 import type { Distribution } from '../../../lab/bed/distributions.ts';
 import { type Host, type Image, withPrograms } from '../../../lab/bed/index.ts';
+import { must } from '../../../lab/bed/run.ts';
 import { type Cluster, layCluster, prepareHost, secretName } from '../../../lab/cluster/cluster.ts';
 import { agent, statusOf, until } from '../../../lab/cluster/look.ts';
 import { type Baked, baked, forClusters } from '../../../lab/image/baked.ts';
@@ -38,6 +39,28 @@ export const pulsarImage = async (
   );
 };
 
+/** In a cluster whose brokers admit anybody. The namespace keeps all messages. */
+export const createPlainly = async (host: Host, namespace: string): Promise<void> => {
+  const create = (path: string, body: object) =>
+    must([
+      ...[
+        'nsenter',
+        `--net=/proc/${host.leaderPid()}/ns/net`,
+        'curl',
+        '-sSL',
+        '--noproxy',
+        '*',
+        '--fail-with-body',
+      ],
+      ...['-X', 'PUT', '-H', 'Content-Type: application/json', '-d', JSON.stringify(body)],
+      `http://127.0.0.1:8080/admin/v2/${path}`,
+    ]);
+  await create(`tenants/${namespace.split('/')[0]}`, { allowedClusters: ['orders'] });
+  await create(`namespaces/${namespace}`, {
+    retention_policies: { retentionTimeInMinutes: -1, retentionSizeInMB: -1 },
+  });
+};
+
 /** By which the group waits for a host that it takes away. */
 export const hook = 'goodbye';
 
@@ -61,12 +84,14 @@ services:
   bookkeeper:
     profile: bookkeeper
     options:
+      tls: off
       heap: 160MiB
       direct_memory: 128MiB
       settings: { diskUsageThreshold: 0.99, diskUsageWarnThreshold: 0.98 }
   broker:
     profile: broker
     options:
+      tls: off
       heap: 256MiB
       direct_memory: 192MiB
       settings:

@@ -47,7 +47,7 @@ export const yamlOf = (wanted: Wanted): string => {
     options.tls = tls ?? 'off';
   bookkeeper.options.racks = 'zone';
   broker.stage = brokerStage;
-  broker.options.tokens = tokens;
+  broker.options.tokens = tokens ?? 'off';
   Object.assign(broker.options.settings, { managedLedgerMaxEntriesPerLedger: perLedger }, brokerSettings);
   return stringify(file, { aliasDuplicateObjects: false });
 };

@@ -39,9 +39,11 @@ export type Services = { readonly [profile: string]: JsonObject };
 
 const stage = { timeoutMs: 300_000, required: true };
 
-/** A test of the default takes the option out again. */
-const plainly = (profile: string): JsonObject =>
-  ['zookeeper', 'bookkeeper', 'broker', 'pulsar-proxy'].includes(profile) ? { tls: 'off' } : {};
+/** A test of the default takes the options out again. */
+const plainly = (profile: string): JsonObject => ({
+  ...(['zookeeper', 'bookkeeper', 'broker', 'pulsar-proxy'].includes(profile) && { tls: 'off' }),
+  ...(['broker', 'pulsar-proxy'].includes(profile) && { tokens: 'off' }),
+});
 
 /** A pass asks every server, which takes the processor from the one whose start it waits for. */
 const idleMs = 1_000;

@@ -43,7 +43,7 @@ export const evaluateCluster = (
   const registry = zookeeper.nodes === undefined ? undefined : registryOf(zookeeper.nodes);
   const servers = options.zookeeper === undefined ? ensembleMembers(config, base) : [];
   return [
-    ...(options.racks === undefined ? [] : [evaluateZones(zookeeper.nodes, servers, neededBookies(config))]),
+    ...(options.racks !== 'zone' ? [] : [evaluateZones(zookeeper.nodes, servers, neededBookies(config))]),
     evaluateBookies(registry),
     evaluateCopies({ service, config }, base, observed),
     versionsVerdict(service, base, lastKnown(version)?.value, {

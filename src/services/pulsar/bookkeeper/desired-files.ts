@@ -13,7 +13,7 @@ import {
   pulsarLogging,
   shortLived,
 } from '../java/desired-files.ts';
-import { hasPulsarDefault } from '../origin/given.ts';
+import { settingsIn } from '../origin/given.ts';
 import { givenIn } from '../security/given.ts';
 import type { Server } from '../zookeeper/servers.ts';
 import { fittingWarning } from './bounds.ts';
@@ -116,8 +116,8 @@ export const renderFiles = (input: FilesInput): readonly FileWant[] => {
       command,
       needs: ['zookeeper'],
       stopSeconds: 100,
-      // As when its ZooKeeper session has expired. A changed unit would restart the bookies of older clusters.
-      failsWithZero: hasPulsarDefault(options, 'restartedBookies'),
+      // As when its ZooKeeper session has expired.
+      failsWithZero: settingsIn(options).shortTimeouts,
       more: firewall.lines,
     }),
   ];

@@ -1,4 +1,5 @@
 /** Records the bookie's zone as its rack. Brokers and autorecovery apply that at once. Pure. */
+import { outdatedPeers } from '../../../cluster/members/upgraded.ts';
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
@@ -67,9 +68,24 @@ const wantsOf = (
     shown: `set the rack of ${id} to ${zone}`,
     user: placesOf(options).user,
     timeoutMs: 60_000,
-    because: 'the option racks is zone',
+    because: 'the copies of a message are to be in different zones',
   } as const;
   return [{ kind: 'do', step }, waitFor('local', until, ['set-rack'], 'the next pass checks the result')];
+};
+
+/** Racks that an operator has named otherwise stay as they are. */
+const isDefault = (
+  { racks, layout }: BookkeeperOptions,
+  facts: Facts,
+  { zookeeper: { nodes } }: Observed,
+): boolean => {
+  const { zone, region = zone } = lastKnown(facts.identity)?.value ?? {};
+  const present = nodes && racksIn(nodes);
+  if (racks !== undefined || layout !== 'pulsar' || outdatedPeers(facts).length > 0) return false;
+  if (zone === undefined || region === undefined || present === undefined) return false;
+  return Object.values(present)
+    .flatMap(Object.keys)
+    .every((bookie) => rackOf(present, bookie)?.startsWith(region));
 };
 
 /** An optional stage, present only while there is something to enter. */
@@ -79,6 +95,7 @@ export const rackStages = (
   observed: Observed,
 ): readonly DesiredStage[] => {
   const name = `${service}/rack`;
-  const wants = options.racks === undefined ? [] : wantsOf(name, options, facts, observed);
+  const isWanted = options.racks === 'zone' || isDefault(options, facts, observed);
+  const wants = isWanted ? wantsOf(name, options, facts, observed) : [];
   return wants.length === 0 ? [] : [sideStage({ service, name, timeoutMs: 300_000 }, wants)];
 };

@@ -4,11 +4,11 @@ import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import type { Settings } from '../../common/options.ts';
 import type { Base } from '../java/desired-defaults.ts';
 import { brokersMessageBytes, frameFor, usualMessageBytes } from '../java/message-size.ts';
-import { hasPulsarDefault } from '../origin/given.ts';
+import { settingsIn } from '../origin/given.ts';
 import { boundKeys, boundProblems } from './bounds.ts';
 import type { BookkeeperOptions } from './options.ts';
 
-/** The base settings for a host that has lost its distribution's file. They match what older agents wrote there. */
+/** The base settings for a host that has lost its distribution's file. */
 const withoutDistribution: Settings = {
   flushInterval: 60_000,
   journalMaxGroupWaitMSec: 1,
@@ -57,7 +57,7 @@ export const baseSettings = (
   zkTimeout: 30_000,
   ...fitted(base.defaults ?? withoutDistribution, options.settings),
   // Until then, brokers put new ledgers on a dead bookie.
-  ...(hasPulsarDefault(options, 'shortTimeouts') && { zkTimeout: 20_000 }),
+  ...(settingsIn(options).shortTimeouts && { zkTimeout: 20_000 }),
   ...formats(options.settings, base, hasData),
   nettyMaxFrameSizeBytes: frameBytes(brokersMessageBytes(config) ?? 0, base),
 });

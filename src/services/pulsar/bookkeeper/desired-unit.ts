@@ -5,7 +5,7 @@ import { lastKnown } from '../../../model/reading.ts';
 import type { DesiredStage, FileWant, UnitWant } from '../../../model/want.ts';
 import { textFile } from '../../common/desired-files.ts';
 import { runningUnit, sideStage } from '../../common/desired-stage.ts';
-import { hasPulsarDefault } from '../origin/given.ts';
+import { settingsIn } from '../origin/given.ts';
 import { restartObstacle } from './copies/spare.ts';
 import type { LedgerView } from './copies/view.ts';
 import { holderOf, nameOfBookie } from './holders.ts';
@@ -66,13 +66,13 @@ export const unitWant = (
   files: readonly FileWant[],
 ): UnitWant => runningUnit(unitName, files, ruleOf(seen, id, volumes), 'the bookie');
 
-/** For an older cluster, whose unit says `on-failure`. A changed unit would restart the bookie, and systemd applies this to a running one. */
+/** For a unit that says `on-failure` until the change-over. systemd applies this to a running bookie. */
 export const restartStages = (
   { service, options, config }: ProfileInput<BookkeeperOptions>,
   unit: Observed['unit'],
 ): readonly DesiredStage[] => {
   const runs = lastKnown(unit)?.value.active === 'active';
-  if (!runs || hasPulsarDefault(options, 'restartedBookies') || config.foreground !== undefined) return [];
+  if (!runs || settingsIn(options).shortTimeouts || config.foreground !== undefined) return [];
   const path = `/etc/systemd/system/${unitName}.d/hostkeel-restart.conf`;
   const because = 'a bookie whose session in ZooKeeper has expired exits with 0';
   const dropIn = { ...textFile(path, '[Service]\nRestart=always\n', because), lasting: true } as const;

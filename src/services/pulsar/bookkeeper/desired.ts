@@ -26,7 +26,7 @@ import { ledgerViewOf } from './copies/view.ts';
 import { cookieRefusal, cookieRepairs } from './desired-cookie.ts';
 import { drainedBecause, drainWants, stayWants } from './desired-drain.ts';
 import { completeCommand, initialiseCommand, renderFiles } from './desired-files.ts';
-import { firewallPackage } from './desired-firewall.ts';
+import { firewallPackage, firewallStages, withDefaultUsers } from './desired-firewall.ts';
 import { lostStages } from './desired-lost.ts';
 import { mountRefusal, mountStages } from './desired-mounts.ts';
 import { rackStages } from './desired-rack.ts';
@@ -161,7 +161,7 @@ const withIdentity = (input: Input, facts: Facts, observed: Observed, at: Known)
   const { user, libraries } = placesOf(options);
   const statsProvider = observed.statsProviders[libraries] ?? null;
   const files = renderFiles({
-    options,
+    options: withDefaultUsers(input, observed),
     base,
     memoryBytes,
     servers,
@@ -241,6 +241,7 @@ export const desired = (input: Input, facts: Facts, observed: Observed): readonl
   ...listensStages(input.service, facts.state, observed.unit, observed.listens, observed.state),
   ...servedStages(input.service, observed.unit, observed.canary),
   ...restartStages(input, observed.unit),
+  ...firewallStages(input, observed),
   ...doubtStages(input, facts, observed),
   ...recoveryStages(input, facts, observed),
   ...rootHoldStages(input, facts, observed),

@@ -26,6 +26,7 @@ import { serversIn, serversOf } from '../zookeeper/servers.ts';
 import { storeCanary } from './canary.ts';
 import { cookiePath, parseCookie } from './cookie.ts';
 import { observeCopies } from './copies/observe.ts';
+import { nft } from './desired-firewall.ts';
 import { observeDamage } from './doubt/observe.ts';
 import { exitCauseOf, fullJournalOf } from './exit-cause.ts';
 import { type BookieState, type BookieVolume, bookieOn, type Observed } from './observed.ts';
@@ -129,7 +130,7 @@ export const observe = async (
     endedBecause(await attempt(base.at, () => unitOf(ports.units, name, ctx)), ports, ctx);
   const places = placesOf(options);
   const folders = forPlan ? librariesOf(options, places) : [];
-  const paths = options.racks === undefined ? registryPaths(id) : withRacks(registryPaths(id));
+  const paths = options.racks === 'off' ? registryPaths(id) : withRacks(registryPaths(id));
   const host = lastKnown(base.identity)?.value.address;
   const isOnTrial = forPlan && host !== undefined && needsCanary(input.service, base.state, unit);
   const brief = { ...ctx, deadlineMs: Math.min(startCanaryMs, ctx.deadlineMs) };
@@ -158,6 +159,7 @@ export const observe = async (
     (state.kind === 'unknown' ? fullJournalOf(lastKnown(volumes)?.value ?? []) : undefined) ?? logged;
   return {
     missing,
+    ...((await ports.files.exists(nft)) && { hasNft: true }),
     version,
     statsProviders: await statsProvidersIn(ports.files, folders, settings),
     unit,

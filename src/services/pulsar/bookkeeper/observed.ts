@@ -32,6 +32,8 @@ export interface BookieState {
 }
 
 export interface Observed extends ObservedServer<Listens>, ObservedCopies {
+  /** nftables is installed. */
+  readonly hasNft?: true;
   /** Why this bookie's copies are in doubt. */
   readonly doubt?: string;
   /** The installed version. A bookie does not report the version that it runs. */

@@ -31,10 +31,10 @@ export const optionsSchema = z.strictObject({
       "the address on which the bookie's HTTP API listens; any client that reaches it can change the bookie",
     ),
   http_users: z
-    .array(user.unwrap())
+    .union([z.literal('all'), z.array(user.unwrap())])
     .optional()
     .describe(
-      "the users of this host, besides root, who may reach the bookie's HTTP API; it needs nftables; when absent, all",
+      "the users of this host, besides root, who may reach the bookie's HTTP API; all: everybody; when absent, none",
     ),
   heap: memory(64, "the JVM's heap size; an eighth of the host's memory, from 256 MiB to 8 GiB,"),
   direct_memory: memory(
@@ -42,10 +42,10 @@ export const optionsSchema = z.strictObject({
     "the JVM's direct memory, half of which is for caches; a quarter of the host's memory, at least 256 MiB,",
   ),
   racks: z
-    .literal('zone')
+    .enum(['zone', 'off'])
     .optional()
     .describe(
-      "zone: use each instance's availability zone as its rack, so that the copies of a message are in different zones",
+      "zone: use each instance's availability zone as its rack, so that the copies of a message are in different zones, and check the zones; absent: the same without the check, unless bookies have other racks",
     ),
   tls,
   restart_hung: restartHung,
@@ -114,7 +114,7 @@ export const problemsOf = (input: ProfileInput<BookkeeperOptions>): readonly str
     ...serversProblems(zookeeper, input.config),
     ...commonProblems(input, { port, http_port }, reservedBecause),
     ...directoryProblems(input.options),
-    ...(racks !== undefined && layout !== 'pulsar'
+    ...(racks === 'zone' && layout !== 'pulsar'
       ? ["racks: needs the layout pulsar: only Pulsar's distribution reads racks from ZooKeeper"]
       : []),
     ...delayProblems(input.options),

@@ -87,11 +87,8 @@ const say = definePulsarCheck(
   'anything about the last minute, or about batches that are acknowledged in part',
 );
 
-/** `degrades`: false in a cluster of an earlier release, which keeps its exit codes. No verdict if the gaps are unknown. */
-export const evaluateAcknowledgements = (
-  found: Gaps | undefined,
-  degrades: boolean,
-): readonly CheckVerdict[] => {
+/** No verdict if the gaps are unknown. */
+export const evaluateAcknowledgements = (found: Gaps | undefined): readonly CheckVerdict[] => {
   if (found === undefined) return [];
   const premise = gapsPremise(found);
   const over = overLimit(found);
@@ -99,7 +96,7 @@ export const evaluateAcknowledgements = (
     return [say('pass', 'all are stored', premise?.because ?? 'no subscription is near the limit of gaps')];
   return [
     {
-      ...say(degrades ? 'degraded' : 'pass', 'too many gaps', premise.because),
+      ...say('degraded', 'too many gaps', premise.because),
       remedy: premise.remedy,
       parts: namespacesOf(over),
     },

@@ -9,7 +9,7 @@ import { counted } from '../../../lib/style.ts';
 import { pauseInForce } from '../../../model/state.ts';
 import type { CheckVerdict } from '../../common/check-verdict.ts';
 import { definePulsarCheck } from '../define-check.ts';
-import { hasPulsarDefault } from '../origin/given.ts';
+import { factsIn } from '../origin/given.ts';
 import { readMore } from '../zookeeper/reach.ts';
 import { adminOf } from './check-topics.ts';
 import { type Brokers, type Sweep, sweepIdleTopics } from './idle-topics.ts';
@@ -31,9 +31,9 @@ const say = definePulsarCheck(
   'that a namespace has a ttl or a retention',
 );
 
-/** Loading a topic also lets its broker delete it as inactive, so a cluster of an earlier release has to ask for that. */
+/** Loading a topic also lets its broker delete it as inactive, so a cluster that formed without that has to ask for that. */
 const notLoaded: CheckVerdict = {
-  ...say('pass', 'idle topics are left unloaded', 'an earlier release formed this cluster'),
+  ...say('pass', 'idle topics are left unloaded', 'the cluster formed without loading them'),
   warning: {
     kind: 'limits',
     because: 'after a restart or an unload, messages do not expire in topics that have no client',
@@ -115,7 +115,7 @@ export const checkExpiry = (
   if (metadata === undefined || namespaces === undefined) return [];
   const { load_idle_topics: option } = input.options;
   if (option === false) return [];
-  if (option === undefined && !hasPulsarDefault(input.options, 'loadedIdleTopics')) return [notLoaded];
+  if (option === undefined && !factsIn(input.options).loadsIdleTopics) return [notLoaded];
   const brokers = metadata.brokers.join();
   const before = sweepers.get(host.machineId);
   const sweeper: Sweeper =

@@ -13,7 +13,6 @@ import { processStartVerdict } from '../../common/verdict-start.ts';
 import { versionsVerdict } from '../../common/versions.ts';
 import { type Stored, storeCanaries } from '../bookkeeper/canary.ts';
 import { checkSettings } from '../java/settings.ts';
-import { hasPulsarDefault } from '../origin/given.ts';
 import { checkTenants } from '../tenants/check.ts';
 import { readMore } from '../zookeeper/reach.ts';
 import { evaluateZookeeper } from '../zookeeper/verdict-reach.ts';
@@ -141,7 +140,7 @@ export const check: Check<BrokerOptions> = (input, base, ports, ctx) =>
       evaluateEnsembles(dependenciesOf(input, observed, new Map()), ensembles),
       // On a broker that is slow or held up, any topic looks stuck.
       ...(isHeldUp || canary.delay !== undefined ? [] : topics.verdicts),
-      ...evaluateAcknowledgements(topics.gaps, hasPulsarDefault(input.options, 'keptAcknowledgements')),
+      ...evaluateAcknowledgements(topics.gaps),
       ...checkExpiry(input, base, ports.lines, observed, inUse),
       ...owners,
       ...settings,
@@ -186,10 +185,7 @@ export const cluster: Check<BrokerOptions> = (input, base, ports, ctx) =>
       evaluateEnsembles(dependencies, ensembles),
       orSlow(evaluateMessages(dependencies.metadata && brokers, hosts, hindrances), hangs),
       ...evaluateSurveys(dependencies.metadata && topics, hindrances),
-      ...evaluateAcknowledgements(
-        worstGaps(topics.map(([, { gaps }]) => gaps)),
-        hasPulsarDefault(input.options, 'keptAcknowledgements'),
-      ),
+      ...evaluateAcknowledgements(worstGaps(topics.map(([, { gaps }]) => gaps))),
       ...tenants,
       versionsOf(input, base, observed),
     ];

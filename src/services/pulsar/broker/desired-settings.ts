@@ -8,7 +8,7 @@ import type { Settings } from '../../common/options.ts';
 import { waitFor } from '../../common/wants.ts';
 import type { Base } from '../java/desired-defaults.ts';
 import { frameFor, usualMessageBytes } from '../java/message-size.ts';
-import { hasPulsarDefault } from '../origin/given.ts';
+import { settingsIn } from '../origin/given.ts';
 import { gapsSetting, safeGaps } from './acknowledgements.ts';
 import type { Observed } from './observed.ts';
 import type { BrokerOptions } from './options.ts';
@@ -23,7 +23,7 @@ export const baseSettings = ({ settings }: BrokerOptions, { defaults = {}, writt
   return Object.fromEntries(all.filter(([, value]) => value !== ''));
 };
 
-/** How soon a new cluster gives up a dead host (docs/internals/pulsar.md). */
+/** How soon a broker gives up a dead host (docs/internals/pulsar.md). */
 const deadHostTimeouts = {
   // A dead broker keeps its topics for so long. Less would end the sessions of living brokers when ZooKeeper's leader dies.
   metadataStoreSessionTimeoutMillis: 15_000,
@@ -35,9 +35,9 @@ const deadHostTimeouts = {
 /** Each connection builds a TLS context of its own, and the first write to a bookie waits for them. Pulsar's default is 16. */
 const connectionsPerBookie = { bookkeeperNumberOfChannelsPerBookie: 4 };
 
-export const newClusterSettings = (options: BrokerOptions): Settings => ({
-  ...(hasPulsarDefault(options, 'shortTimeouts') && { ...deadHostTimeouts, ...connectionsPerBookie }),
-  ...(hasPulsarDefault(options, 'keptAcknowledgements') && { [gapsSetting]: safeGaps }),
+export const saferSettings = (options: BrokerOptions): Settings => ({
+  ...(settingsIn(options).shortTimeouts && { ...deadHostTimeouts, ...connectionsPerBookie }),
+  ...(settingsIn(options).manyGaps && { [gapsSetting]: safeGaps }),
 });
 
 export const messageBytesIn = (settings: Settings | undefined): number =>

@@ -23,7 +23,7 @@ import { canaryNamespace, canaryPolicies, lacksCanaryNamespace } from './canary-
 import { initialiseCommand, renderFiles } from './desired-files.ts';
 import { mendingStages } from './desired-mending.ts';
 import { needsRollback, refusalStages, whileWithdrawn } from './desired-refusal.ts';
-import { baseSettings, messageSizeStages, newClusterSettings, withinFrames } from './desired-settings.ts';
+import { baseSettings, messageSizeStages, saferSettings, withinFrames } from './desired-settings.ts';
 import { type Metadata, metadataOf, type Observed } from './observed.ts';
 import { type BrokerOptions, clusterOf, reservedBecause } from './options.ts';
 import { placesOf, unitName } from './places.ts';
@@ -172,7 +172,7 @@ const wantsOf = (input: Input, facts: Facts, observed: Observed): readonly Want[
   );
   const files = renderFiles({
     options: withinFrames(options, observed),
-    base: { ...baseSettings(options, installed), ...newClusterSettings(options) },
+    base: { ...baseSettings(options, installed), ...saferSettings(options) },
     cluster,
     memoryBytes,
     servers,

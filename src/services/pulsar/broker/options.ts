@@ -46,7 +46,7 @@ export const optionsSchema = z.strictObject({
     .boolean()
     .optional()
     .describe(
-      'loads topics without clients again after a restart or an unload, so that their messages expire; absent: true in a cluster that release 0.5.0 or a later one formed',
+      'loads topics without clients again after a restart or an unload, so that their messages expire; absent: true, unless the cluster formed without that',
     ),
   ensemble: copies().describe('the number of bookies over which a ledger is spread'),
   write_quorum: copies().describe('the number of bookies that store a copy of each message'),

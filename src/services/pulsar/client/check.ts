@@ -6,7 +6,7 @@ import { messageOf } from '../../../lib/message.ts';
 import type { CallContext } from '../../../model/call.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { type CheckVerdict, timed } from '../../common/check-verdict.ts';
-import { clientToken, withBearerToken } from '../broker/token.ts';
+import { clientToken, isAccessDenied, withBearerToken } from '../broker/token.ts';
 import { definePulsarCheck } from '../define-check.ts';
 import { givenIn } from '../security/given.ts';
 import { writtenIn } from './brokers.ts';
@@ -24,7 +24,8 @@ const lookUp = async (
   { http }: ServicePorts,
   { signal, deadlineMs }: CallContext,
 ): Promise<LookupError> => {
-  const broker = withBearerToken(clientToken(lastKnown(secrets)?.value), http);
+  const token = clientToken(lastKnown(secrets)?.value);
+  const broker = withBearerToken(token, http);
   const ask = (place: string): Promise<HttpAnswer> =>
     broker.request(
       { method: 'GET', url: place, ...trust },
@@ -35,6 +36,7 @@ const lookUp = async (
     // The owner itself is asked next, as a client would.
     const owner = first.status === 307 ? first.headers['location'] : undefined;
     const { status, body } = owner === undefined ? first : await ask(owner);
+    if (token === undefined && isAccessDenied(status)) return 'it asks for a token: set the option role';
     return status === 200 ? undefined : `HTTP ${status}: ${body.slice(0, 200)}`;
   } catch (error) {
     return messageOf(error);

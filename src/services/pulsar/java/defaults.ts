@@ -26,7 +26,7 @@ export const readSettingsFiles = (
 ): Promise<Reading<SettingsFiles>> =>
   attempt(at, async () => {
     const [present, copy] = await Promise.all([textOf(files, config), textOf(files, copyOf(config))]);
-    // Earlier agents kept no copy, but their first rollback file is one.
+    // On a host without a copy, the first rollback file is one.
     const original = shipped(present) ?? copy ?? shipped(await files.kept(config));
     const found = [...new Set(folders)].map(async (folder) => {
       const top = dirname(folder);

@@ -1,9 +1,21 @@
 /** What a profile learns of its cluster's origin. `withOrigin` puts it among the options. Pure. */
-import { type PulsarDefault, pulsarDefaults } from '../../../model/generations.ts';
+import { type PulsarFacts, pulsarFactsOf } from '../../../model/formed.ts';
+import type { PulsarOrigin } from '../../../model/roles.ts';
+import { hasMade, unrecorded } from './origin.ts';
 
-/** The generation of the cluster's defaults; 0 if it has no origin. It is decided before a server's first start, and then stays. */
-export const defaultsOf = (options: object): number =>
-  'defaults' in options && typeof options.defaults === 'number' ? options.defaults : 0;
+/** It is decided before a server's first start. */
+export const originIn = (options: object): PulsarOrigin =>
+  (options as { readonly origin?: PulsarOrigin }).origin ?? unrecorded;
 
-export const hasPulsarDefault = (options: object, name: PulsarDefault): boolean =>
-  defaultsOf(options) >= pulsarDefaults[name].since;
+export const factsIn = (options: object): PulsarFacts => pulsarFactsOf(originIn(options).defaults);
+
+/** These settings need a restart. So a cluster that formed without them gets them in its change-over. */
+export const settingsIn = (options: object) => {
+  const isChanged = hasMade(originIn(options), 'settings');
+  const { hadShortTimeouts, storedManyGaps } = factsIn(options);
+  return {
+    shortTimeouts: isChanged || hadShortTimeouts,
+    manyGaps: isChanged || storedManyGaps,
+    firewall: isChanged,
+  };
+};

@@ -8,7 +8,7 @@ import type { BookkeeperOptions } from '../bookkeeper/options.ts';
 import { registryOf } from '../bookkeeper/registry.ts';
 import { readMore } from '../zookeeper/reach.ts';
 import { nameOfServer } from '../zookeeper/servers.ts';
-import { defaultsOf } from './given.ts';
+import { originIn } from './given.ts';
 import { originPath } from './origin.ts';
 
 export const markingOrigin = <Seen extends Observed>(
@@ -18,7 +18,7 @@ export const markingOrigin = <Seen extends Observed>(
   observe: async (input, base, ports, ctx) => {
     const seen = await profile.observe(input, base, ports, ctx);
     const { nodes } = seen.zookeeper;
-    const isDue = defaultsOf(input.options) > 0 && input.options.layout === 'pulsar';
+    const isDue = originIn(input.options).defaults > 0 && input.options.layout === 'pulsar';
     if (!isDue || nodes === undefined || registryOf(nodes).metadata !== 'absent') return seen;
     const read = await readMore(ports.lines, seen.zookeeper, ctx)({ data: [originPath] });
     if (read === undefined) return { ...seen, originMark: 'unread' };
@@ -29,7 +29,7 @@ export const markingOrigin = <Seen extends Observed>(
     const { from } = seen.zookeeper;
     const stages = profile.desired(input, facts, seen);
     if (seen.originMark === undefined || from === undefined) return stages;
-    const text = JSON.stringify({ defaults: defaultsOf(options), tls: options.tls !== undefined });
+    const text = JSON.stringify({ defaults: originIn(options).defaults, tls: options.tls !== undefined });
     const marking = {
       id: `${service}/command.run/mark-origin`,
       argv: zookeeperCommand(options, nameOfServer(from), ['create', originPath, text]),

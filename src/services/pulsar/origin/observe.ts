@@ -3,6 +3,7 @@ import type { BaseFacts, ServicePorts } from '../../../engine/profile/profile.ts
 import type { Lines } from '../../../host/tcp/port.ts';
 import type { CallContext } from '../../../model/call.ts';
 import type { AgentConfig } from '../../../model/config.ts';
+import { pulsarFactsOf } from '../../../model/formed.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { hasService, isUnobserved } from '../../../model/report.ts';
 import type { PulsarOrigin, VotersEntry } from '../../../model/roles.ts';
@@ -23,8 +24,8 @@ import {
   takesDefault,
   versionObstacle,
   withDefaultTls,
-} from './default-tls.ts';
-import { earlier, markedIn, newOrigin, originPath, originReport } from './origin.ts';
+} from './default-options.ts';
+import { type Change, markedIn, newOrigin, originPath, originReport, unrecorded } from './origin.ts';
 
 export type Finding = PulsarOrigin | WaitWant | RefuseWant;
 
@@ -60,14 +61,19 @@ const portObstacle = async ({ config, base, ports, ctx }: Subject): Promise<stri
   return (await Promise.all(found)).find(Boolean);
 };
 
-const obstacleOf = async (subject: Subject): Promise<string | undefined> => {
+/** False if the options say of each server whether it has TLS. */
+const usesDefault = (config: AgentConfig): boolean => Object.values(config.services).some(takesDefault);
+
+/** Why the servers cannot have TLS by default. */
+export const obstacleOf = async (subject: Subject): Promise<string | undefined> => {
   const { config, libraries, ports } = subject;
+  if (!usesDefault(config) && !isOptedOut(config)) return undefined;
   const version =
     libraries && (await versionOf(ports.files, { libraries }, 'pulsar-broker').catch(() => undefined));
   return configObstacle(config) ?? versionObstacle(version) ?? (await portObstacle(subject));
 };
 
-const materialOf = ({ service, config, base, ports }: Subject) =>
+export const materialOf = ({ service, config, base, ports }: Subject) =>
   configuredMaterial({ ...goalOf(withDefaultTls(config), service), tokens: undefined }, base, ports.files);
 
 const untilSecret = ({ config, base }: Subject): WaitWant | undefined =>
@@ -75,8 +81,8 @@ const untilSecret = ({ config, base }: Subject): WaitWant | undefined =>
     ? undefined
     : waitFor('barrier', 'the secret is read', ['the secret'], 'certificates are derived from it');
 
-/** A host whose agent is of an earlier release, or whose server has run already. */
-const hasEarlierHost = (service: string, peers: BaseFacts['peers']): boolean =>
+/** A host whose server has run already. */
+const hasBegunHost = (service: string, peers: BaseFacts['peers']): boolean =>
   peers.some(
     ({ status }) =>
       status !== undefined &&
@@ -85,20 +91,30 @@ const hasEarlierHost = (service: string, peers: BaseFacts['peers']): boolean =>
       !originReport.anyAge(status, service).forming,
   );
 
+/** A new cluster is plain only if its options say so. */
+const unlessPlain = (config: AgentConfig, obstacle: string | undefined): Finding =>
+  obstacle === undefined || isOptedOut(config)
+    ? newOrigin(obstacle)
+    : {
+        ...refuse(
+          `a new cluster has TLS, and this one cannot: ${obstacle}`,
+          'change that; or give each server the option tls, where off lets anybody do everything',
+        ),
+        exit: 'config',
+      };
+
 /** For an ensemble that is about to form. It needs all its first members anyway. */
 export const founding = async (subject: Subject, { members }: VotersEntry): Promise<Finding> => {
-  const { service, base } = subject;
+  const { service, config, base } = subject;
   const silent = base.peers
     .filter(({ instance }) => members.some((one) => one.instance === instance))
     .filter(({ status }) => status === undefined || isUnobserved(status, service))
     .map(({ instance }) => instance);
   if (silent.length > 0)
     return waitFor('barrier', 'each slot has a server', silent, 'their agents have not reported yet');
-  if (hasEarlierHost(service, base.peers)) return earlier;
-  return (
-    untilSecret(subject) ??
-    newOrigin((await obstacleOf(subject)) ?? (await materialOf(subject)).problem?.because)
-  );
+  if (hasBegunHost(service, base.peers)) return unrecorded;
+  const lack = async () => (usesDefault(config) ? (await materialOf(subject)).problem?.because : undefined);
+  return untilSecret(subject) ?? unlessPlain(config, (await obstacleOf(subject)) ?? (await lack()));
 };
 
 /** Undefined without a certificate. */
@@ -118,22 +134,30 @@ const takesTls = async (lines: Lines | undefined, server: Server, ctx: CallConte
   return answer.kind === 'answer' || undefined;
 };
 
+/** `isShut`: it answers only with TLS. */
 const readEnsemble = async (subject: Subject, servers: readonly Server[]) => {
   const { ports, ctx } = subject;
   const paths = { data: [originPath], children: [root, brokersPath] };
   const [plain, secure] = await Promise.all([reach(ports.lines, servers, paths, ctx), overTls(subject)]);
-  if (plain.nodes !== undefined || secure === undefined) return { ...plain, lines: ports.lines, secure };
+  if (plain.nodes !== undefined || secure === undefined)
+    return { ...plain, lines: ports.lines, secure, isShut: false };
   const reached = await reach(secure, servers, paths, ctx);
   return {
     ...reached,
     problems: [...new Set([...plain.problems, ...reached.problems])],
     lines: secure,
     secure,
+    isShut: true,
   };
 };
 
 const untilServing = (whom: readonly string[]): WaitWant =>
-  waitFor('barrier', 'a ZooKeeper server serves', whom, 'it tells whether the cluster has TLS');
+  waitFor(
+    'barrier',
+    'a ZooKeeper server serves',
+    whom,
+    'it tells whether the cluster has TLS; one that takes only TLS answers no group with another secret',
+  );
 
 /** Whether the cluster's bookies and brokers have TLS; undefined while it has none of them. */
 type Tiers = { readonly [profile: string]: boolean | undefined };
@@ -144,6 +168,7 @@ const following = (
   tiers: Tiers,
   obstacle: string | undefined,
   defaults: number | undefined,
+  isShut: boolean,
 ): Finding => {
   const isNeeded = Object.values(config.services).some((one) => takesDefault(one) && tiers[one.profile]);
   if (obstacle !== undefined && isNeeded && !isOptedOut(config))
@@ -153,20 +178,30 @@ const following = (
     );
   const isPlain =
     tiers['bookkeeper'] === false || (tiers['broker'] === false && addedPorts(config).length > 0);
-  return newOrigin(obstacle ?? (isPlain ? 'the cluster that it joined had none' : undefined), defaults);
+  const origin = newOrigin(
+    obstacle ?? (isPlain ? 'the cluster that it joined had none' : undefined),
+    defaults,
+  );
+  if (pulsarFactsOf(origin.defaults).wasSecured) return isPlain ? origin : unlessPlain(config, obstacle);
+  // None of its servers has run, so it has nothing to wait for.
+  const changes: readonly Change[] = isShut ? ['settings', 'servers'] : ['settings'];
+  return { ...origin, changes };
 };
 
 /** For a group whose option `zookeeper` names the servers. */
 export const joining = async (subject: Subject, servers: readonly Server[]): Promise<Finding> => {
   const { service, config, base, ctx } = subject;
   const has = (profile: string) => Object.values(config.services).some((one) => one.profile === profile);
-  const [{ nodes, from, problems, lines, secure }, obstacle] = await Promise.all([
+  const [{ nodes, from, problems, lines, secure, isShut }, obstacle] = await Promise.all([
     readEnsemble(subject, servers),
     obstacleOf(subject),
   ]);
   if (nodes === undefined || from === undefined) return untilServing(problems);
-  const mark = markedIn(nodes);
-  if (mark === undefined && nodes.children[root] !== undefined) return earlier;
+  const hasBegun = hasBegunHost(service, base.peers);
+  const isUnmarked = markedIn(nodes) === undefined && nodes.children[root] !== undefined;
+  if (isUnmarked && (hasBegun || !isShut)) return unrecorded;
+  // A change-over leaves no mark, but ZooKeeper closes only once all servers have TLS.
+  const mark = isUnmarked ? newOrigin(undefined, 1) : markedIn(nodes);
   if (mark === undefined && !has('bookkeeper'))
     return waitFor('barrier', 'BookKeeper has its metadata', ['the bookies'], 'the bookies create it');
   const names = nodes.children[brokersPath]?.slice(0, 1) ?? [];
@@ -178,8 +213,8 @@ export const joining = async (subject: Subject, servers: readonly Server[]): Pro
   ]);
   if (isTaken === undefined || brokers === undefined) return untilServing([nameOfServer(from)]);
   const [broker] = names.map((name) => brokerIn(brokers, name));
-  if (hasEarlierHost(service, base.peers)) return newOrigin('one of its hosts began without it', 1);
-  const refused = isTaken ? undefined : 'ZooKeeper did not accept its certificate';
+  if (hasBegun) return newOrigin('one of its hosts began without it', 1);
+  const refused = isTaken || !usesDefault(config) ? undefined : 'ZooKeeper did not accept its certificate';
   const tiers = { bookkeeper: mark?.tls, broker: broker && broker.tlsPort !== undefined };
-  return untilSecret(subject) ?? following(config, tiers, obstacle ?? refused, mark?.defaults);
+  return untilSecret(subject) ?? following(config, tiers, obstacle ?? refused, mark?.defaults, isShut);
 };

@@ -1,28 +1,45 @@
-/** Whether a Pulsar cluster is new and has TLS by default, and the places in which that is kept. Pure. */
+/** How a Pulsar cluster formed, what it has changed over to since, and the places in which that is kept. Pure. */
 
 import { pulsarOrigin } from '../../../cluster/record/shapes.ts';
 import { parseJson } from '../../../lib/json.ts';
 import { field } from '../../../model/fields.ts';
-import { currentGeneration } from '../../../model/generations.ts';
+import { formedNow, pulsarFactsOf } from '../../../model/formed.ts';
 import { declareNote } from '../../../model/note.ts';
 import { declareReport } from '../../../model/report.ts';
-import type { PulsarOrigin, RoleRecord } from '../../../model/roles.ts';
+import type { OnceEntry, PulsarOrigin, RoleRecord } from '../../../model/roles.ts';
 import type { Znodes } from '../zookeeper/znodes.ts';
 
-export const earlier: PulsarOrigin = { defaults: 0, tls: false, because: 'an earlier release formed it' };
+/** Of a cluster whose servers have run without an origin. */
+export const unrecorded: PulsarOrigin = { defaults: 0, tls: false, because: 'it formed without TLS' };
 
 /** `obstacle`: why it cannot have TLS by default. `defaults`: those of the cluster that a group joins. */
-export const newOrigin = (obstacle?: string, defaults = currentGeneration.pulsar): PulsarOrigin => ({
-  defaults: Math.min(defaults, currentGeneration.pulsar),
+export const newOrigin = (obstacle?: string, defaults: number = formedNow.pulsar): PulsarOrigin => ({
+  defaults: Math.min(defaults, formedNow.pulsar),
   tls: obstacle === undefined,
   ...(obstacle !== undefined && { because: obstacle }),
 });
 
-/** A group's record has its origin as `once/pulsar.origin/1`, which earlier releases can read. */
-export const originTask = 'pulsar.origin';
+/**
+ * The parts of a change-over. `settings`: the time-outs, the limit of gaps and the bookies' firewall. `servers`: ZooKeeper and the
+ * bookies take only TLS. `clients`: brokers and proxies require TLS and tokens, which only their options can bring about.
+ */
+export const changes = ['settings', 'servers', 'clients'] as const;
+export type Change = (typeof changes)[number];
 
-export const recordedIn = (record: RoleRecord | undefined): PulsarOrigin | undefined =>
-  record?.once?.find(({ service }) => service === originTask)?.origin;
+export const hasMade = (origin: PulsarOrigin, change: Change): boolean =>
+  pulsarFactsOf(origin.defaults).wasSecured || origin.changes?.includes(change) === true;
+
+/** A group's record has `once/pulsar.origin/1`, and such an entry for each change. */
+export const taskOf = (subject: 'origin' | Change): string => `pulsar.${subject}`;
+
+export const entryOf = (record: RoleRecord | undefined, subject: 'origin' | Change): OnceEntry | undefined =>
+  record?.once?.find(({ service }) => service === taskOf(subject));
+
+export const recordedIn = (record: RoleRecord | undefined): PulsarOrigin | undefined => {
+  const origin = entryOf(record, 'origin')?.origin;
+  const made = changes.filter((change) => origin?.changes?.includes(change) || entryOf(record, change));
+  return made.length === 0 ? origin : { ...(origin ?? unrecorded), changes: made };
+};
 
 /** Tells the groups that join later, which have records of their own. */
 export const originPath = '/hostkeel-origin';
@@ -34,6 +51,9 @@ export const originNote = declareNote('<service>.origin', 'The origin of a Pulsa
   origin: pulsarOrigin.describe('for a start while the role store cannot be read'),
 });
 
-export const originReport = declareReport('A server of Pulsar before its first start', {
+export const originReport = declareReport("A server of Pulsar, and its cluster's defaults", {
   forming: field.flag("it will follow the cluster's origin, which is not decided yet"),
+  outsiders: field.list(
+    'before a change-over: who else than members has lately used ZooKeeper or the bookie',
+  ),
 });

@@ -1,30 +1,34 @@
 /**
- * Gives a profile of Pulsar the defaults of its cluster's origin. The profile itself only sees further options, and a further
- * key in the secret. No server gets its first settings before the origin is decided.
+ * Gives a profile of Pulsar the defaults of its cluster. The profile itself only sees further options, and further keys in the
+ * secret. No server gets its first settings before the origin is decided.
  */
 
-import { encode } from '../../../cluster/record/entries.ts';
 import { isCheck } from '../../../cluster/reports/pulsar-checks.ts';
 import type { BaseFacts, Check, Profile, ProfileInput } from '../../../engine/profile/profile.ts';
-import type { Facts } from '../../../model/facts.ts';
-import { isNoted } from '../../../model/note.ts';
 import { lastKnown } from '../../../model/reading.ts';
-import { docPage } from '../../../model/remedies.ts';
 import type { PulsarOrigin } from '../../../model/roles.ts';
-import type { DesiredStage, Want } from '../../../model/want.ts';
+import type { Want } from '../../../model/want.ts';
 import { heading } from '../../common/desired-files.ts';
-import { noteStage, sideStage } from '../../common/desired-stage.ts';
-import { create, note, refuse, waitFor } from '../../common/desired-steps.ts';
-import { definePulsarCheck } from '../define-check.ts';
+import { refuse } from '../../common/desired-steps.ts';
 import type { Home } from '../security/material.ts';
 import { securityReport } from '../security/observed.ts';
-import { secretKeys, tls } from '../security/options.ts';
-import { hasTls, postureIn } from '../security/posture.ts';
+import { secretKeys, tls, tokens } from '../security/options.ts';
+import { acceptsOn, hasTls, links, type Posture, postureIn } from '../security/posture.ts';
 import { foundersOf } from '../zookeeper/members.ts';
 import { serversOf, serversOption } from '../zookeeper/servers.ts';
-import { conflictsOf, isMember, isOptedOut, takesDefault, withDefaultTls } from './default-tls.ts';
+import { dueChanges, type Outlook } from './change-over.ts';
+import {
+  conflictsOf,
+  defaultOptions,
+  isMember,
+  takesDefault,
+  takesDefaultTokens,
+  withDefaultOptions,
+} from './default-options.ts';
+import { changingOver, deciding, hasEnsemble, heldWhilePaused, remembering } from './desired.ts';
 import type { Finding, Subject } from './observe.ts';
-import { earlier, newOrigin, originNote, originReport, originTask, recordedIn } from './origin.ts';
+import { newOrigin, originNote, originReport, recordedIn, unrecorded } from './origin.ts';
+import { evaluateDefaults } from './verdicts.ts';
 
 type Input = ProfileInput<object>;
 
@@ -33,6 +37,8 @@ export interface SeenOrigin {
   readonly origin?: PulsarOrigin | undefined;
   /** What this service proposes, if it is one that decides. */
   readonly finding?: Finding | undefined;
+  /** Of the host's first server, while a change is due. */
+  readonly outlook?: Outlook | undefined;
 }
 
 const is = ({ service, config }: Input, test: typeof isMember): boolean => {
@@ -40,20 +46,32 @@ const is = ({ service, config }: Input, test: typeof isMember): boolean => {
   return own !== undefined && test(own);
 };
 
-const hasEnsemble = ({ config }: Input): boolean =>
-  Object.values(config.services).some(({ profile }) => profile === 'zookeeper');
+/** One service speaks for its host. */
+const isFirst = ({ service, config }: Input, { state }: BaseFacts): boolean =>
+  Object.entries(config.services).find(([name, one]) => isMember(one) && name in state.stages)?.[0] ===
+  service;
+
+/** A host that has lost its state opens nothing only because the record cannot be read. */
+const originOfPosture = (input: Input, posture: Posture): PulsarOrigin => {
+  const hasDefaultTls = is(input, takesDefault) && hasTls(posture);
+  const isClosed =
+    hasDefaultTls && links.some((link) => link !== 'tokens' && acceptsOn(posture, link) === 'secure');
+  if (isClosed || (is(input, takesDefaultTokens) && acceptsOn(posture, 'tokens') === 'secure'))
+    return { ...newOrigin(undefined, 1), changes: ['settings', 'servers', 'clients'] };
+  return hasDefaultTls ? newOrigin(undefined, 1) : unrecorded;
+};
+
+export const keptOrigin = (service: string, { roles, state }: Pick<BaseFacts, 'roles' | 'state'>) =>
+  recordedIn(lastKnown(roles)?.value) ?? originNote(service).read(state).origin;
 
 /** `settings`: the text of the service's file, if the agent has written it. */
-const decidedOrigin = (input: Input, { roles, state }: BaseFacts, settings: string | undefined) => {
-  const record = lastKnown(roles)?.value;
-  const kept = recordedIn(record) ?? originNote(input.service).read(state).origin;
+const decidedOrigin = (input: Input, base: BaseFacts, settings: string | undefined) => {
+  const record = lastKnown(base.roles)?.value;
+  const kept = keptOrigin(input.service, base);
   if (kept !== undefined) return kept;
-  if (record?.slots?.length) return earlier;
+  if (record?.slots?.length) return unrecorded;
   if (settings === undefined || !is(input, isMember)) return undefined;
-  // A host that has lost its state does not give up TLS only because the record cannot be read.
-  return record === undefined && is(input, takesDefault) && hasTls(postureIn(settings))
-    ? newOrigin(undefined, 1)
-    : earlier;
+  return record === undefined ? originOfPosture(input, postureIn(settings)) : unrecorded;
 };
 
 const find = async (input: Input, subject: Subject): Promise<Finding | undefined> => {
@@ -67,82 +85,37 @@ const find = async (input: Input, subject: Subject): Promise<Finding | undefined
   return profile === 'zookeeper' && founders !== undefined ? founding(subject, founders) : undefined;
 };
 
-const withDefaults = <O extends object>(input: ProfileInput<O>, origin = earlier): ProfileInput<O> => {
-  if (origin.defaults === 0) return input;
-  const config = origin.tls ? withDefaultTls(input.config) : input.config;
-  const own = is(input, takesDefault) && tls.parse(config.services[input.service]?.options['tls']);
-  const given = { defaults: origin.defaults, ...(own && { tls: own }) };
-  return { ...input, config, options: { ...input.options, ...given } };
+const look = async (input: Input, subject: Subject, origin: PulsarOrigin): Promise<Outlook | undefined> => {
+  const due = isFirst(input, subject.base) ? dueChanges(input.config, origin) : [];
+  return due.length === 0 ? undefined : (await import('./outlook.ts')).outlookOf(subject, due);
 };
 
-const deciding = (input: Input, { identity, at }: Facts, finding: Finding): readonly Want[] => {
-  const { service } = input;
-  if ('kind' in finding) return [finding];
-  // The record of an existing group stays as it is.
-  if (finding.defaults === 0 && !hasEnsemble(input))
-    return [
-      {
-        kind: 'do',
-        step: note(service, originNote(service).write({ origin: earlier }), 'the cluster exists'),
-      },
-      waitFor('local', "the cluster's origin is noted", [service], 'the next pass reads it'),
-    ];
-  const instance = lastKnown(identity)?.value.instance;
-  if (instance === undefined)
-    return [waitFor('barrier', 'the identity of this host is known', ['identity'], 'it was never read')];
-  const entry = {
-    v: 1,
-    service: originTask,
-    epoch: 1,
-    instance,
-    at: new Date(at.wall).toISOString(),
-  } as const;
-  const because = finding.tls ? 'a new cluster has TLS' : `no TLS by default: ${finding.because}`;
-  return create(service, encode.once({ ...entry, origin: finding }), because);
+const withDefaults = <O extends object>(input: ProfileInput<O>, origin = unrecorded): ProfileInput<O> => {
+  const own = input.config.services[input.service];
+  const added = own === undefined ? {} : defaultOptions(own, input.config, origin);
+  const given = {
+    origin,
+    ...('tls' in added && { tls: tls.parse(added['tls']) }),
+    ...('tokens' in added && { tokens: tokens.parse(added['tokens']) }),
+  };
+  return {
+    ...input,
+    config: withDefaultOptions(input.config, origin),
+    options: { ...input.options, ...given },
+  };
 };
 
-/** Keeps the record and the note alike. The record lacks the origin if the cluster begins again on the same hosts. */
-const remembering = (input: Input, facts: Facts): readonly DesiredStage[] => {
-  const { service } = input;
-  const { roles, state } = facts;
-  const origin = recordedIn(lastKnown(roles)?.value);
-  const noted = originNote(service).read(state).origin;
-  const name = `${service}/origin`;
-  if (roles.kind === 'known' && origin === undefined && noted?.defaults)
-    return [
-      sideStage({ service, name, timeoutMs: 60_000 }, deciding({ ...input, service: name }, facts, noted)),
-    ];
-  const notes = origin && originNote(service).write({ origin });
-  return notes === undefined || isNoted(state, notes)
-    ? []
-    : [noteStage(service, 'origin', notes, 'it keeps its defaults while the role store cannot be read')];
-};
-
-/** An edit does not take TLS away unasked. */
+/** An edit does not take TLS or tokens away unasked. */
 const conflicting = ({ service, config }: Input): readonly Want[] =>
   conflictsOf(service, config)
     .slice(0, 1)
     .map((conflict) => ({
       ...refuse(
-        `${service} has TLS by default, and its options do not fit: ${conflict}`,
-        'undo that change, or give every server the option tls, which may be off',
+        `the options of ${service} do not fit the cluster's default TLS and tokens: ${conflict}`,
+        'change that; or give every server the option tls, and the broker the option tokens, which may be off',
       ),
       exit: 'config',
     }));
-
-const encryption = definePulsarCheck(
-  'encryption',
-  'self',
-  'as the cluster was formed',
-  'that the network is private',
-);
-
-/** Tells a plain cluster what it could have. */
-const advice = (input: Input, origin: PulsarOrigin | undefined) => {
-  if (origin?.tls !== false || isOptedOut(input.config) || !is(input, takesDefault)) return [];
-  const because = `${origin.because}; the option tls turns it on: see ${docPage('pulsar/security')}`;
-  return [{ service: input.service, ...encryption('pass', 'no TLS by default', because), durationMs: 0 }];
-};
 
 /** The origin, and the arguments of a check with its defaults. */
 export const byOrigin = async <O extends object>(
@@ -152,9 +125,10 @@ export const byOrigin = async <O extends object>(
   // A file that cannot be read is not a new host's.
   const text = await ports.files.read(homeOf(input.options).config).catch(() => heading);
   const origin = decidedOrigin(input, base, text?.startsWith(heading) ? text : undefined);
-  const seeded = origin?.defaults === 0 ? base : (await import('./seed.ts')).withSeed(base);
+  const seeded = (await import('./seed.ts')).withSeeds(base, origin);
   const given: Parameters<Check<O>> = [withDefaults(input, origin), seeded, ports, ctx];
-  return { origin, given };
+  const subject = { ...input, libraries: homeOf(input.options).libraries, base: seeded, ports, ctx };
+  return { origin, given, subject };
 };
 
 export const withOrigin = <O extends object, Seen extends object>(
@@ -168,30 +142,39 @@ export const withOrigin = <O extends object, Seen extends object>(
     needs: {
       ...profile.needs,
       secretKeys: (input) => {
-        const more =
-          input.config.secrets.provider !== 'none' && is(input, takesDefault) ? secretKeys.own : [];
-        return [...(profile.needs?.secretKeys?.(input) ?? []), ...more];
+        const more = [
+          ...(is(input, takesDefault) ? secretKeys.own : []),
+          ...(is(input, takesDefaultTokens) ? secretKeys.tokens : []),
+        ];
+        const own = profile.needs?.secretKeys?.(input) ?? [];
+        return input.config.secrets.provider === 'none' ? own : [...own, ...more];
       },
     },
     observe: async (input, base, ports, ctx) => {
-      const { origin, given } = await prepare(input, base, ports, ctx);
-      const subject = { ...input, libraries: homeOf(input.options).libraries, base: given[1], ports, ctx };
-      const [seen, finding] = await Promise.all([
+      const { origin, given, subject } = await prepare(input, base, ports, ctx);
+      const [seen, finding, outlook] = await Promise.all([
         profile.observe(...given),
         origin === undefined ? find(input, subject) : undefined,
+        origin && look(input, subject, origin),
       ]);
-      return { ...seen, origin, finding };
+      return { ...seen, origin, finding, outlook };
     },
     desired: (input, facts, seen) => {
-      const given = withDefaults(input, seen.origin);
+      const { origin, finding, outlook } = seen;
+      const given = withDefaults(input, origin);
       const stages = profile.desired(given, facts, seen);
       const instead = (wants: readonly Want[]) => stages.slice(0, 1).map((stage) => ({ ...stage, wants }));
-      if (seen.finding !== undefined) {
+      if (finding !== undefined) {
         const refusal = stages[0]?.wants.find(({ kind }) => kind === 'refuse');
-        return instead(refusal ? [refusal] : deciding(input, facts, seen.finding));
+        return instead(refusal ? [refusal] : deciding(input, facts, finding));
       }
       const conflicts = given.config === input.config ? [] : conflicting(given);
-      return conflicts.length > 0 ? instead(conflicts) : [...stages, ...remembering(input, facts)];
+      if (conflicts.length > 0) return instead(conflicts);
+      return [
+        ...heldWhilePaused(given, facts, seen, stages),
+        ...remembering(input, facts),
+        ...(origin && isFirst(input, facts) ? changingOver(input, facts, origin, outlook) : []),
+      ];
     },
     publish: (input, seen, facts) => ({
       // Without a report, the others would take it for plain.
@@ -200,14 +183,17 @@ export const withOrigin = <O extends object, Seen extends object>(
           ...originReport.write({ forming: true }),
           ...securityReport.write({ security: { postures: [], settled: false, plainClients: [] } }),
         }),
+      ...(seen.outlook && originReport.write({ outsiders: seen.outlook.outsiders })),
       ...profile.publish(withDefaults(input, seen.origin), seen, facts),
     }),
     check: async (input, base, ports, ctx, seen) => {
-      const { origin, given } = await prepare(input, base, ports, ctx);
+      const { origin, given, subject } = await prepare(input, base, ports, ctx);
       const verdicts = await profile.check(...given, seen);
-      return verdicts.some((one) => isCheck(one, 'drained'))
-        ? verdicts
-        : [...verdicts, ...advice(input, origin)];
+      if (origin === undefined || !isFirst(input, base) || verdicts.some((one) => isCheck(one, 'drained')))
+        return verdicts;
+      const outlook = seen?.outlook ?? (await look(input, subject, origin));
+      const own = evaluateDefaults(input.config, origin, base, outlook);
+      return [...verdicts, ...own.map((one) => ({ service: input.service, ...one, durationMs: 0 }))];
     },
     ...(cluster && {
       cluster: async (...asked: Parameters<Check<O>>) => cluster(...(await prepare(...asked)).given),

@@ -6,7 +6,7 @@ import { portsOf } from '../broker/options.ts';
 import { limitProblems } from '../java/message-size.ts';
 import { commonProblems, java, version } from '../java/options.ts';
 import { userSharer } from '../security/goal.ts';
-import { tls, tokens } from '../security/options.ts';
+import { orOff, tls, tokenFields, tokens } from '../security/options.ts';
 import { serversOption, serversProblems } from '../zookeeper/servers.ts';
 
 export const optionsSchema = z.strictObject({
@@ -42,13 +42,9 @@ export const optionsSchema = z.strictObject({
   tls,
   tls_port: port(6661).describe("the proxy's port for pulsar+ssl:// clients, if tls is set"),
   tls_web_port: port(8453).describe("the proxy's HTTPS port, if tls is set"),
-  tokens: tokens
-    .unwrap()
-    .pick({ anonymous: true })
-    .optional()
-    .describe(
-      "token authentication at the proxy; set it to match the brokers, which decide what a client's role may do",
-    ),
+  tokens: orOff(tokenFields.pick({ anonymous: true })).describe(
+    "token authentication at the proxy; it has to match the brokers', which decide what a client's role may do; absent: on, if theirs is by default",
+  ),
   heap: memory(64, "the JVM's heap size; a sixteenth of the host's memory, from 128 MiB to 2 GiB,"),
   direct_memory: memory(64, "the JVM's direct memory, for messages in flight; twice the heap"),
   settings: settings.describe('additional settings for proxy.conf'),
@@ -84,9 +80,10 @@ const tokenProblems = ({ options, config }: ProfileInput<ProxyOptions>): readonl
     : [`tokens: must be { anonymous: ${theirs} }, as the brokers have it`];
 };
 
-const confinedProblems = ({ options, config }: ProfileInput<ProxyOptions>): readonly string[] => {
+const confinedProblems = ({ service, options, config }: ProfileInput<ProxyOptions>): readonly string[] => {
   if (options.confined !== true) return [];
-  if (options.tls === undefined && options.tokens === undefined)
+  const isPlain = options.brokers !== undefined || config.services[service]?.options['tls'] === 'off';
+  if (isPlain && options.tls === undefined && options.tokens === undefined)
     return ['confined: has no effect without the option tls or tokens'];
   const sharer = userSharer(config, options.user);
   return sharer === undefined

@@ -1,4 +1,5 @@
-/** Finds who is connected to a port, in /proc/net/tcp and tcp6 (proc(5)). Pure. */
+/** Finds who is connected to a port, in /proc/net/tcp and tcp6 (proc(5)). */
+import type { Files } from '../../../host/files/port.ts';
 
 const established = '01';
 
@@ -15,4 +16,9 @@ export const connectedTo = (table: string, ports: readonly number[]): readonly s
     state === established && ports.includes(Number.parseInt(port, 16)) ? [addressOf(remote)] : [],
   );
   return [...new Set(found)].toSorted();
+};
+
+export const clientsAt = async (files: Files, ports: readonly number[]): Promise<readonly string[]> => {
+  const tables = await Promise.all(['tcp', 'tcp6'].map((name) => files.read(`/proc/self/net/${name}`)));
+  return connectedTo(tables.join('\n'), ports);
 };

@@ -169,7 +169,7 @@ const byProfile: { readonly [profile: string]: (input: SettingsInput) => Setting
 export const settingsOf = (input: SettingsInput): Settings => byProfile[input.goal.profile]?.(input) ?? {};
 
 /** For each Java program that is a client of ZooKeeper. */
-export const propertiesOf = ({ posture, paths }: SettingsInput): readonly string[] =>
+export const propertiesOf = ({ posture, paths }: Omit<SettingsInput, 'goal'>): readonly string[] =>
   posture.speaks.includes('zookeeper')
     ? Object.entries({
         'client.secure': true,

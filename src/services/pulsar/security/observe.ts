@@ -10,7 +10,7 @@ import { tokenFor } from '../../../tls/tokens.ts';
 import { attempt, unitOf } from '../../common/observe.ts';
 import { unitPlaces } from '../../common/places.ts';
 import { versionOf } from '../java/installed-version.ts';
-import { connectedTo } from './connections.ts';
+import { clientsAt } from './connections.ts';
 import { secondKeyClass } from './desired-second-key.ts';
 import type { Goal } from './goal.ts';
 import {
@@ -44,7 +44,7 @@ const keyTypeProblem = async (
   return {
     because: `Pulsar ${version} reads only RSA keys, and the certificate's key is not RSA; the agents issue no RSA certificates`,
     remedy:
-      'give it an RSA certificate from the secret or from files, or leave tls out until you have upgraded to 3.2 or later',
+      'give it an RSA certificate from the secret or from files, or set tls: off until you have upgraded to 3.2 or later',
   };
 };
 
@@ -85,11 +85,6 @@ export const agentTokenOf = ({ profile }: Goal, { onDisk, configured }: Security
 
 /** The most clients that a message names. */
 const mostClients = 5;
-
-const clientsAt = async (files: Files, ports: readonly number[]): Promise<readonly string[]> => {
-  const tables = await Promise.all(['tcp', 'tcp6'].map((name) => files.read(`/proc/self/net/${name}`)));
-  return connectedTo(tables.join('\n'), ports).slice(0, mostClients);
-};
 
 export interface Subject {
   readonly service: string;
@@ -147,7 +142,7 @@ export const observeSecurity = async (
       return { ...nothing, ...started, written, onDisk, problem: undefined };
     const [link = 'tokens'] = goal.serves;
     const isClosing = acceptsOn(started.runs, link) === 'both' && acceptsOn(goal.posture, link) === 'secure';
-    const [{ material, problem: unusable }, plainClients] = await Promise.all([
+    const [{ material, problem: unusable }, clients] = await Promise.all([
       configuredMaterial(goal, base, files),
       isClosing && plainPorts.length > 0 ? clientsAt(files, plainPorts) : [],
     ]);
@@ -156,6 +151,7 @@ export const observeSecurity = async (
     const unreadable = await keyTypeProblem(files, subject, material.certificates);
     const configured = unreadable === undefined ? material : { ...material, certificates: [] };
     const problem = unusable ?? unreadable;
+    const plainClients = clients.slice(0, mostClients);
     return { ...started, written, onDisk, configured, problem, plainClients, takesTwoKeys };
   } catch (error) {
     const problem = {

@@ -6,6 +6,7 @@ import { certificateFields, source, sourceDescription } from '../../common/tls-o
 const tlsFields = z.strictObject({
   plain: z
     .enum(['open', 'closed'])
+    .default('closed')
     .describe(
       'whether connections without TLS are accepted: open accepts them; closed refuses them once all members use TLS',
     ),
@@ -16,13 +17,16 @@ const tlsFields = z.strictObject({
     .describe('the services of other clusters to which this service connects with TLS'),
 });
 
-export const tls = z
-  .union([z.literal('off'), tlsFields])
-  .transform((option) => (option === 'off' ? undefined : option))
-  .optional()
-  .describe(
-    'encrypts connections; absent: { plain: open } in a new cluster, unless one of its services has off',
-  );
+/** `off` reads as absent. The defaults go by the configuration's text, where the two differ. */
+export const orOff = <Fields extends z.ZodObject>(fields: Fields) =>
+  z
+    .union([z.literal('off'), fields])
+    .transform((option) => (option === 'off' ? undefined : option))
+    .optional();
+
+export const tls = orOff(tlsFields).describe(
+  'encrypts connections; absent: { plain: closed }, unless one of the servers has off, or the cluster formed with open ports',
+);
 
 export const clientTls = z
   .strictObject({
@@ -41,19 +45,21 @@ export const clientTls = z
 
 export const role = z.string().regex(/^\w[\w.@-]*$/, 'the name of a role');
 
-export const tokens = z
-  .strictObject({
-    anonymous: z
-      .enum(['allowed', 'refused'])
-      .describe('whether clients without a token are accepted; if allowed, they have full access'),
-    authorization: z
-      .boolean()
-      .default(true)
-      .describe('enforces the permissions of each role; if false, every valid token has full access'),
-    super_users: z.array(role).default([]).describe('roles with full access'),
-  })
-  .optional()
-  .describe("makes clients log in with tokens, which are signed with the secret's key pulsar-tokens");
+export const tokenFields = z.strictObject({
+  anonymous: z
+    .enum(['allowed', 'refused'])
+    .default('refused')
+    .describe('whether clients without a token are accepted; if allowed, they have full access'),
+  authorization: z
+    .boolean()
+    .default(true)
+    .describe('enforces the permissions of each role; if false, every valid token has full access'),
+  super_users: z.array(role).default([]).describe('roles with full access'),
+});
+
+export const tokens = orOff(tokenFields).describe(
+  "makes clients log in with tokens, which are signed with the secret's key pulsar-tokens; absent: { super_users: [admin] }, unless tls is off, settings has authenticationEnabled, or the cluster formed without tokens",
+);
 
 export type Tls = NonNullable<z.output<typeof tls>>;
 export type Tokens = NonNullable<z.output<typeof tokens>>;

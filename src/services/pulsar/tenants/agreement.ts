@@ -9,7 +9,7 @@ import { isUnobserved } from '../../../model/report.ts';
 import { declaredReport } from '../../common/declared/agreement.ts';
 import { type BrokerOptions, clusterOf } from '../broker/options.ts';
 import { isAt } from '../broker/verdict-messages.ts';
-import { hasPulsarDefault } from '../origin/given.ts';
+import { factsIn } from '../origin/given.ts';
 import { type Change, changesOf } from './changes.ts';
 import { namespacesOf, type Tenants } from './options.ts';
 import { policiesOf, type Stored, sorted } from './policies.ts';
@@ -44,12 +44,7 @@ export const changesWithObjections = (
   stored: Stored,
 ): readonly Change[] => {
   const { service, options } = input;
-  const changes = changesOf(
-    options.tenants,
-    clusterOf(input),
-    stored,
-    hasPulsarDefault(options, 'boundedGrants'),
-  );
+  const changes = changesOf(options.tenants, clusterOf(input), stored, factsIn(options).boundsGrants);
   if (!changes.some(({ alters }) => alters)) return changes;
   const own = versionsOf(options.tenants);
   const others = peers.map(({ instance, status }) => ({

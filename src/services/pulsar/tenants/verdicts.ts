@@ -7,7 +7,7 @@ import { notSeen, some, verdictOn } from '../../common/declared/verdict.ts';
 import type { Settings } from '../../common/options.ts';
 import type { BrokerOptions } from '../broker/options.ts';
 import { definePulsarCheck } from '../define-check.ts';
-import { hasPulsarDefault } from '../origin/given.ts';
+import { factsIn } from '../origin/given.ts';
 import { changesWithObjections } from './agreement.ts';
 import { namespacesOf, systemTenants } from './options.ts';
 import { keepsNothing, policiesOf, policiesSchema, type Stored } from './policies.ts';
@@ -23,7 +23,7 @@ export interface Found {
   readonly settings: Settings;
 }
 
-/** Applications of an older cluster may rely on such grants, so they stay. */
+/** In a cluster that has always kept such grants, applications may rely on them. */
 const keptGrants = (
   { options }: ProfileInput<BrokerOptions>,
   stored: Stored | undefined,
@@ -33,7 +33,7 @@ const keptGrants = (
       excessGrants(policiesOf(declared), policiesSchema.safeParse(stored?.get(name)).data ?? {}),
     )
     .filter(({ isBarred }) => !isBarred);
-  if (kept.length === 0 || hasPulsarDefault(options, 'boundedGrants')) return undefined;
+  if (kept.length === 0 || factsIn(options).boundsGrants) return undefined;
   return {
     kind: 'security',
     because: `roles may do more than is declared: ${some(kept.map(describeGrant))}`,

@@ -34,7 +34,7 @@ const shortageOf = (copies: Copies): string | undefined => {
   return single > 0 ? `${counted(single, 'ledger was', 'ledgers were')} written with one copy` : undefined;
 };
 
-/** An agent of an earlier release counts nothing. Its checks say whether a bookie or a copy is missing. */
+/** Until an agent has counted, its checks say whether a bookie or a copy is missing. */
 const missesCopies = (bookie: PulsarServer): boolean =>
   checksOf(bookie)?.some((one) => isCheck(one, 'copies', 'bookies') && one.outcome !== 'unknown') === true;
 

@@ -3,7 +3,6 @@
 import { quorumOf } from '../../../cluster/members/digest.ts';
 import { defaultCopies } from '../../../cluster/reports/ledgers.ts';
 import { isCheck, type PulsarCheck } from '../../../cluster/reports/pulsar-checks.ts';
-import { lastKnown } from '../../../model/reading.ts';
 import { isFreshStatus } from '../../../model/report.ts';
 import type { ClusterEvaluation, Host, OverviewInput, ZoneRisk } from '../input.ts';
 import { arePlaced, crowded } from '../zones.ts';
@@ -11,7 +10,7 @@ import { copiesIn, openLedgersIn, riskToCopies, unreadableText } from './copies.
 import { inCausalOrder, sharedCauses } from './order.ts';
 import { premisesOf } from './premises.ts';
 import { restartsOf, rollOf } from './restarts.ts';
-import { mayBeStranded, outdatedServers, strandedClients, untoldServers } from './server-lists.ts';
+import { outdatedServers, strandedClients, untoldServers } from './server-lists.ts';
 import {
   answersLate,
   checksOf,
@@ -27,7 +26,7 @@ import {
 
 const mostNamed = 3;
 
-/** The namespaces in which a check has this outcome, if any. Agents of an earlier release publish no names. */
+/** The namespaces in which a check has this outcome, if any. */
 const namespacesWith = (
   brokers: readonly PulsarServer[],
   check: PulsarCheck,
@@ -216,19 +215,14 @@ const ledgerRedundancy = (bookies: readonly PulsarServer[]): Redundancy => {
 };
 
 /** For a ZooKeeper that has a server to spare. */
-const clientRedundancy = (
-  { facts }: OverviewInput,
-  servers: readonly PulsarServer[],
-  clients: readonly PulsarServer[],
-): Redundancy => {
+const clientRedundancy = (servers: readonly PulsarServer[], clients: readonly PulsarServer[]): Redundancy => {
   const stranded = strandedClients(servers, clients).map(
     ({ host, profile }) => `the ${nouns[profile]} on ${host.name}`,
   );
-  const hasMoved = lastKnown(facts.roles)?.value.slots?.some(({ epoch }) => epoch > 1) === true;
   return {
-    survives: stranded.length === 0 && (hasMoved && clients.some(mayBeStranded) ? undefined : true),
+    survives: stranded.length === 0,
     brittle: `at most one living ZooKeeper server is known to ${stranded.join(', ')}`,
-    unreported: 'which ZooKeeper servers the bookies and brokers know',
+    unreported: '',
   };
 };
 
@@ -292,7 +286,8 @@ const zoneRisksOf = (input: OverviewInput, hosts: readonly Host[]): readonly Zon
   const tooFew = crowded(bookies, Number(option('broker', 'ensemble') ?? defaultCopies), 'bookies');
   // Without racks, a zone with as many bookies as a message has copies may hold them all.
   const copies = Number(option('broker', 'write_quorum') ?? defaultCopies);
-  const isBlind = option('bookkeeper', 'racks') === undefined || copies < 2;
+  const isBlind =
+    option('bookkeeper', 'racks') === 'off' || option('bookkeeper', 'layout') === 'apache' || copies < 2;
   const together = crowded(isBlind ? bookies : [], bookies.length - copies + 1, 'bookies').map((risk) => ({
     ...risk,
     because: `${risk.because}, which may hold all copies of a message`,
@@ -355,7 +350,7 @@ export const evaluatePulsar = (input: OverviewInput, hosts: readonly Host[]): Cl
   const { broken, warnings } = premisesOf(bookies, brokers);
   const others = [
     ledgerRedundancy(bookies),
-    ...(hasSpare('zookeeper') ? [clientRedundancy(input, servers, [...bookies, ...brokers])] : []),
+    ...(hasSpare('zookeeper') ? [clientRedundancy(servers, [...bookies, ...brokers])] : []),
     ...(hasSpare('bookkeeper') ? [topicRedundancy(bookies)] : []),
     ...broken.map((brittle) => ({ survives: false, brittle, unreported: '' })),
     reportRedundancy(allServers),

@@ -1,6 +1,5 @@
 /** Finds the ZooKeeper servers, bookies and brokers that have yet to load a changed list of servers. Pure. */
 import { zookeeperClientReport } from '../../../cluster/reports/zookeeper.ts';
-import { unitNameOf } from '../../../model/program.ts';
 import type { PulsarServer } from './servers.ts';
 
 /** Its entry in its own list, such as `2=10.0.0.4`. It listens there, so that entry is right. */
@@ -41,8 +40,3 @@ export const strandedClients = (
     return known !== undefined && addresses.filter((address) => known.includes(address)).length < 2;
   });
 };
-
-/** An agent of an earlier release does not tell whom a client knows. One whose restart is due may know only former servers. */
-export const mayBeStranded = (client: PulsarServer): boolean =>
-  knownTo(client) === undefined &&
-  client.host.status?.about?.pending?.includes(unitNameOf(client.profile)) === true;

@@ -36,13 +36,12 @@ export const pulsarServersOf = (
     }),
   );
 
-/** The server's checks that do not pass; undefined until reported. An earlier release reports only that all pass. */
+/** The server's checks that do not pass; undefined until reported. */
 export const checksOf = ({
   host: { status },
   service,
 }: PulsarServer): readonly FailingCheck[] | undefined => {
-  if (status?.about === undefined) return status?.governor?.well === true ? [] : undefined;
-  return status.about.checkedMs === undefined
+  return status?.about?.checkedMs === undefined
     ? undefined
     : status.about.checks.filter((c) => c.service === service);
 };

@@ -30,6 +30,12 @@ it('prints only the token, and records the request without it', async () => {
   expect(written).not.toContain(stdout.trim());
 }, 120_000);
 
+it('signs with a private key that follows from peer, if the secret has none', async () => {
+  await prepareIssuer(host, {});
+  const [head = ''] = (await host.agent(['token', 'orders'])).stdout.split('.');
+  expect(JSON.parse(Buffer.from(head, 'base64url').toString())).toMatchObject({ alg: 'ES256' });
+});
+
 it('counts the expiry from now', async () => {
   await prepareIssuer(host, keys);
   const before = Date.now();
@@ -49,7 +55,6 @@ it.each([
   [['hostkeel'], keys, 64, 'super_users'],
   [['a', '--expires', '0s'], keys, 64, 'from 1s'],
   [['a', '--expires', '1y'], keys, 64, '90d'],
-  [['a'], {}, 78, 'no key "pulsar-tokens"'],
   [['a'], { 'pulsar-tokens': 'short' }, 78, 'fewer than 32'],
 ])('refuses %j with the secret %j', async (args, secret, code, why) => {
   await prepareIssuer(host, secret);

@@ -1,10 +1,7 @@
 /** When status says that a Pulsar cluster would survive the loss of a host. All its servers run. */
 import { expect, it } from 'vitest';
 import type { JsonObject } from '../../../../src/model/json.ts';
-import { known } from '../../../../src/model/reading.ts';
-import { slot } from '../../../support/builders/zookeeper.ts';
 import { type PulsarHost, pulsarOverview } from '../../../support/overview/pulsar.ts';
-import { inputIn, recordIn } from '../../../support/overview/states.ts';
 
 const whole = {
   short: 0,
@@ -76,12 +73,6 @@ it('does not survive while a bookie knows only one living ZooKeeper server', () 
     survives: false,
     sentence: expect.stringContaining('known to the bookie on events-2'),
   });
-});
-
-it('promises nothing after a replacement for a bookie whose agent does not tell whom it knows', () => {
-  const roles = known({ ...recordIn(), slots: [slot(3, 3, { epoch: 2 })] }, inputIn().facts.at);
-  const due = { about: { pending: ['hostkeel-bookkeeper.service'] } };
-  expect(pulsarOverview({ 'i-2': due }, { facts: { roles } }).survives).toBeUndefined();
 });
 
 it.each([true, false])(

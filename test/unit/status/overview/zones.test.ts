@@ -50,8 +50,8 @@ it('a lossless primary needs a zone of its own, unless its commits wait for two 
 it.each([
   ['abc', {}, []],
   ['aab', {}, ['2 of 3 ZooKeeper servers are in a', '2 of 3 bookies are in a', 'no broker runs outside a']],
-  ['abca', {}, ['2 of 4 bookies are in a, which may hold all copies of a message']],
-  ['abca', { racks: 'zone' }, []],
+  ['abca', { racks: 'off' }, ['2 of 4 bookies are in a, which may hold all copies of a message']],
+  ['abca', {}, []],
 ])('Pulsar in %s with %j', (zones, options, expected) => {
   const profiles = { zookeeper: 'zookeeper', bookkeeper: 'bookkeeper', broker: 'broker' };
   const hosts = hostsIn(zones, (i) => ({

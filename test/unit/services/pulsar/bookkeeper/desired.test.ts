@@ -1,6 +1,7 @@
 /** What a bookie's stage wants, from blank disks to a restart. */
 import { describe, expect, it } from 'vitest';
 import type { Facts } from '../../../../../src/model/facts.ts';
+import type { JsonObject } from '../../../../../src/model/json.ts';
 import { known, unknown } from '../../../../../src/model/reading.ts';
 import type { OnceEntry } from '../../../../../src/model/roles.ts';
 import { bookkeeperProfile } from '../../../../../src/services/pulsar/bookkeeper/index.ts';
@@ -196,11 +197,11 @@ describe('a running bookie', () => {
     expect(wantsOf({ ...slow, ...down }).at(-1)).not.toHaveProperty('graceMs');
   });
 
-  it('of an older cluster gets Restart=always from a drop-in, which restarts nothing', () => {
+  it('whose unit says on-failure gets Restart=always from a drop-in, which restarts nothing', () => {
     const dropIn = '/etc/systemd/system/hostkeel-bookkeeper.service.d/hostkeel-restart.conf';
     const wantsAt = (defaults: number) => {
       const input = by.input();
-      const given = { ...input, options: { ...input.options, defaults } };
+      const given = { ...input, options: { ...input.options, origin: { defaults } } };
       return bookkeeperProfile.desired(given, zookeeper.facts(), by.observed()).flatMap(({ wants }) => wants);
     };
     expect(wantsAt(0)).toContainEqual(
@@ -211,6 +212,21 @@ describe('a running bookie', () => {
     );
     expect(wantsAt(0).flatMap((want) => (want.kind === 'unit' ? want.reads : []))).not.toContain(dropIn);
     expect(wantsAt(1)).not.toContainEqual(expect.objectContaining({ path: dropIn }));
+  });
+
+  it('keeps local users from its admin port by default, and runs while nftables is being installed', () => {
+    const stagesOf = (options: JsonObject, seen: Partial<Observed>) => {
+      const input = by.input(options);
+      const given = { ...input, options: { ...input.options, origin: { defaults: 3 } } };
+      return bookkeeperProfile.desired(given, zookeeper.facts(), by.observed(seen));
+    };
+    expect(JSON.stringify(stagesOf({}, { hasNft: true }))).toContain('ExecStartPre=+/usr/sbin/nft');
+    expect(JSON.stringify(stagesOf({ http_users: 'all' }, { hasNft: true }))).not.toContain('nft');
+    const [own, ...others] = stagesOf({}, {});
+    expect(JSON.stringify(own)).not.toContain('nft');
+    expect(others).toContainEqual(
+      expect.objectContaining({ required: false, wants: [expect.objectContaining({ anyOf: ['nftables'] })] }),
+    );
   });
 
   it('is left running without ZooKeeper, and is not restarted then', () => {

@@ -1,6 +1,7 @@
 /** A bookie enters its zone as its rack, beside what others have entered. */
 import { expect, it } from 'vitest';
 import type { Facts } from '../../../../../src/model/facts.ts';
+import type { JsonObject } from '../../../../../src/model/json.ts';
 import { known, lastKnown } from '../../../../../src/model/reading.ts';
 import { evaluateCluster } from '../../../../../src/services/pulsar/bookkeeper/check.ts';
 import { rackStages } from '../../../../../src/services/pulsar/bookkeeper/desired-rack.ts';
@@ -57,6 +58,15 @@ it('creates the znode, or changes the version that it has read', () => {
     '/bookies',
     JSON.stringify({ default: others, fast: { [one]: { rack: '/eu-a' } } }),
   ]);
+});
+
+it('is the default on a host that has a zone, unless bookies have other racks', () => {
+  const sets = (options: JsonObject, racks: object, given = inZone('eu-a')): boolean =>
+    rackStages(by.input(options), given, by.observed({ zookeeper: seen(racks, 1, 2) })).length > 0;
+  expect(sets({}, {})).toBe(true);
+  expect(sets({ racks: 'off' }, {})).toBe(false);
+  expect(sets({}, {}, facts())).toBe(false);
+  expect(sets({}, { default: { [two]: { rack: 'r1' } } })).toBe(false);
 });
 
 it('does nothing once it is there, and refuses what it cannot do', () => {

@@ -100,7 +100,7 @@ it.each([
   ["an operator's value", true, { metadataStoreSessionTimeoutMillis: 40_000 }, ['40000']],
 ])('sets the timeouts for a dead host and the connections per bookie: %s', (_, isNew, settings, values) => {
   const input = by.input({ settings });
-  const options = { ...input.options, defaults: Number(isNew) };
+  const options = { ...input.options, origin: { defaults: Number(isNew) } };
   const stages = JSON.stringify(brokerProfile.desired({ ...input, options }, facts(), by.observed()));
   expect(stages.match(/(?<=SessionTimeoutMillis=)\d+/g) ?? []).toEqual(values);
   for (const name of ['clientTcpUserTimeoutMillis', 'clientConnectTimeoutMillis'])

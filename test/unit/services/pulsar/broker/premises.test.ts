@@ -7,7 +7,7 @@ import {
   gapsPremise,
   readGaps,
 } from '../../../../../src/services/pulsar/broker/acknowledgements.ts';
-import { newClusterSettings } from '../../../../../src/services/pulsar/broker/desired-settings.ts';
+import { saferSettings } from '../../../../../src/services/pulsar/broker/desired-settings.ts';
 import { brokerProfile } from '../../../../../src/services/pulsar/broker/index.ts';
 import { bookiesNote, unloadingOutdated } from '../../../../../src/services/pulsar/broker/outdated.ts';
 import { configuredPremises } from '../../../../../src/services/pulsar/broker/premises.ts';
@@ -30,20 +30,20 @@ it.each([
 ])('with %i gaps of 10,000, broken is %s and the check says %s', async (count, isBroken, outcome) => {
   const gaps = await gapsOf(count);
   expect(gapsPremise(gaps)?.isBroken).toBe(isBroken);
-  expect(evaluateAcknowledgements(gaps, true)).toMatchObject([{ outcome }]);
-  expect(evaluateAcknowledgements(gaps, false)).toMatchObject([{ outcome: 'pass' }]);
+  expect(evaluateAcknowledgements(gaps)).toMatchObject([{ outcome }]);
 });
 
 it('does not pass while the broker does not tell its limit', async () => {
-  expect(evaluateAcknowledgements(await gapsOf(30_000, 500), true)).toEqual([]);
+  expect(evaluateAcknowledgements(await gapsOf(30_000, 500))).toEqual([]);
 });
 
-it('raises the limit only in a new cluster, so that upgrading the agent restarts no broker', () => {
-  const limitOf = (defaults: number) => {
-    const options = { ...by.input().options, defaults };
-    return newClusterSettings(options)['managedLedgerMaxUnackedRangesToPersist'];
+it('raises the limit in the change-over, so that upgrading the agent restarts no broker', () => {
+  const limitOf = (origin: object) => {
+    const options = { ...by.input().options, origin };
+    return saferSettings(options)['managedLedgerMaxUnackedRangesToPersist'];
   };
-  expect([1, 2].map(limitOf)).toEqual([undefined, 100_000]);
+  const origins = [{ defaults: 1 }, { defaults: 1, changes: ['settings'] }, { defaults: 2 }];
+  expect(origins.map(limitOf)).toEqual([undefined, 100_000, 100_000]);
 });
 
 it.each([

@@ -4,13 +4,16 @@ import { reveal } from '../../../../../src/host/reveal.ts';
 import type { Facts } from '../../../../../src/model/facts.ts';
 import { withNotes } from '../../../../../src/model/note.ts';
 import { known, lastKnown, unknown } from '../../../../../src/model/reading.ts';
+import type { PulsarOrigin } from '../../../../../src/model/roles.ts';
 import type { Secret } from '../../../../../src/model/secret.ts';
 import { emptyState } from '../../../../../src/model/state.ts';
 import { heading } from '../../../../../src/services/common/desired-files.ts';
-import { configObstacle } from '../../../../../src/services/pulsar/origin/default-tls.ts';
+import { configObstacle } from '../../../../../src/services/pulsar/origin/default-options.ts';
 import { newOrigin, originNote } from '../../../../../src/services/pulsar/origin/origin.ts';
-import { withSeed } from '../../../../../src/services/pulsar/origin/seed.ts';
+import { withSeeds } from '../../../../../src/services/pulsar/origin/seed.ts';
 import { byOrigin } from '../../../../../src/services/pulsar/origin/with-origin.ts';
+import { goalOf } from '../../../../../src/services/pulsar/security/goal.ts';
+import { postureKey } from '../../../../../src/services/pulsar/security/posture.ts';
 import { secretFor, tlsSeedFrom } from '../../../../../src/tls/keys.ts';
 import { configOf } from '../../../../support/builders/bookkeeper.ts';
 import { facts } from '../../../../support/builders/zookeeper.ts';
@@ -24,25 +27,51 @@ const brokerWith = async (given: Partial<Facts>, settings?: string, options = {}
   const input = { service: 'broker', config: configOf('broker', options, others), options: {} };
   const home = () => ({ config: '/broker.conf', user: 'pulsar' });
   const found = await byOrigin(home, [input, { ...facts(), ...given }, ports, within(1_000)]);
-  return { defaults: found.origin?.defaults, options: found.given[0].options };
+  const [{ config }, { secrets }] = found.given;
+  return {
+    defaults: found.origin?.defaults,
+    accepts: goalOf(config, 'broker').posture.accepts,
+    hasTokenKey: 'pulsar-tokens' in (lastKnown(secrets)?.value.credentials ?? {}),
+  };
 };
 
-it('gives no new default to a cluster of an earlier release: neither to a blank host, nor without the record', async () => {
-  expect(await brokerWith({})).toEqual({ defaults: 0, options: {} });
-  expect(await brokerWith(withoutRecord, heading)).toEqual({ defaults: 0, options: {} });
+const noting = (origin: PulsarOrigin) => ({
+  ...withoutRecord,
+  state: withNotes(emptyState, originNote('broker').write({ origin })),
+});
+const closed = { broker: 'secure', tokens: 'secure' };
+
+it('leaves a cluster without an origin plain: on a blank host, and without the record', async () => {
+  const plain = { defaults: 0, accepts: {}, hasTokenKey: false };
+  expect(await brokerWith({})).toEqual(plain);
+  expect(await brokerWith(withoutRecord, heading)).toEqual(plain);
 });
 
 it('decides nothing on a blank host without the record', async () => {
   expect((await brokerWith(withoutRecord)).defaults).toBeUndefined();
 });
 
-it("keeps a new cluster's TLS without the record, unless it is turned off", async () => {
-  const noted = {
-    ...withoutRecord,
-    state: withNotes(emptyState, originNote('broker').write({ origin: newOrigin() })),
-  };
-  expect((await brokerWith(noted, heading)).options).toMatchObject({ tls: { plain: 'open' } });
-  expect((await brokerWith(noted, heading, { tls: 'off' })).options).toEqual({ defaults: 2 });
+it.each([
+  [newOrigin(), {}, closed],
+  [newOrigin(), { tls: { plain: 'open' } }, { ...closed, broker: 'both' }],
+  [newOrigin(), { tokens: 'off' }, { broker: 'secure' }],
+  [newOrigin(), { settings: { authenticationEnabled: true } }, { broker: 'secure' }],
+  [newOrigin(), { tls: 'off' }, {}],
+  [newOrigin(undefined, 2), {}, { broker: 'both' }],
+  [{ ...newOrigin(undefined, 2), changes: ['settings', 'servers'] }, {}, { broker: 'both' }],
+  [{ ...newOrigin(undefined, 2), changes: ['clients'] }, {}, closed],
+])('a broker of %j with the options %j accepts %j', async (origin, options, accepts) => {
+  expect((await brokerWith(noting(origin), heading, options)).accepts).toEqual(accepts);
+});
+
+it('opens no broker because its state is lost while the record cannot be read', async () => {
+  const settings = `${heading}${postureKey}=${JSON.stringify({ accepts: closed, speaks: [] })}\n`;
+  expect((await brokerWith(withoutRecord, settings)).accepts).toEqual(closed);
+});
+
+it('derives no token key for a cluster whose applications have tokens of a stored one', async () => {
+  expect((await brokerWith(noting(newOrigin()))).hasTokenKey).toBe(true);
+  expect((await brokerWith(noting(newOrigin(undefined, 2)))).hasTokenKey).toBe(false);
 });
 
 it.each([
@@ -53,7 +82,7 @@ it.each([
     { version: { url: 'https://artifacts.example/apache-pulsar-3.0.16-bin.tar.gz', sha256: 'a'.repeat(64) } },
     '3.0.16',
   ],
-])('forms a plain cluster, as before, with %j', (options, because) => {
+])('has no TLS by default with %j', (options, because) => {
   expect(configObstacle(configOf('broker', {}, others))).toBeUndefined();
   expect(configObstacle(configOf('broker', options, others))).toContain(because);
 });
@@ -64,7 +93,10 @@ it('keeps the authority when peer is rotated, and prefers a stored pulsar-tls', 
       Object.entries(keys).map(([username, password]) => [username, { username, password }]),
     );
     const { at } = facts();
-    const { secrets } = withSeed({ at, secrets: known({ name: 'orders', version: '1', credentials }, at) });
+    const { secrets } = withSeeds(
+      { at, secrets: known({ name: 'orders', version: '1', credentials }, at) },
+      undefined,
+    );
     return reveal([lastKnown(secrets)?.value.credentials['pulsar-tls']?.password ?? '']);
   };
   const old = secretFor('peer', 'old');

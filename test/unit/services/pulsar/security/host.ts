@@ -9,7 +9,7 @@ import { known, unknown } from '../../../../../src/model/reading.ts';
 import { emptyState } from '../../../../../src/model/state.ts';
 import type { UnitState } from '../../../../../src/model/units.ts';
 import { profiles } from '../../../../../src/services/index.ts';
-import { earlier, originNote } from '../../../../../src/services/pulsar/origin/origin.ts';
+import { originNote, unrecorded } from '../../../../../src/services/pulsar/origin/origin.ts';
 import { secretFor } from '../../../../../src/tls/keys.ts';
 import { configOf } from '../../../../support/builders/bookkeeper.ts';
 import { unit } from '../../../../support/builders/broker.ts';
@@ -33,7 +33,7 @@ export const securedHost = (
   others: readonly string[] = [],
 ) => {
   const files = new FakeFiles(new FakeClock()).put('/usr/bin/java', '').put('/opt/pulsar/lib', '');
-  const state = withNotes(emptyState, originNote(profile).write({ origin: earlier }));
+  const state = withNotes(emptyState, originNote(profile).write({ origin: unrecorded }));
   const host = { files, state, wall: 20_400 * day, process: unit() as UnitState };
   const units = { states: async () => [host.process] };
   const ports = { files, units, lines: new FakeLines(), http: new FakeHttp() } as unknown as ServicePorts;

@@ -28,8 +28,13 @@ const withOptions = (options: { readonly [service: string]: object }) =>
     }),
   );
 
-it("takes the manual's example, which closes everything", async () => {
-  const { config, warnings } = await load(firstExample('pulsar/security.md'));
+it('closes everything if the options are empty', async () => {
+  const tls = {};
+  const { config, warnings } = await withOptions({
+    zookeeper: { tls },
+    bookkeeper: { tls },
+    broker: { tls, tokens: {} },
+  });
   expect(warnings).toEqual([]);
   expect(goalOf(config, 'broker').posture).toEqual({
     accepts: { broker: 'secure', tokens: 'secure' },
@@ -49,9 +54,9 @@ it('lets brokers have TLS alone, with names from references, and leaves settings
 });
 
 it.each([
-  [{ broker: { tls: {} } }, /tls: plain.*open.*closed/],
+  [{ broker: { tls: { plain: 'shut' } } }, /plain.*open.*closed/],
   [{ broker: { tls: true } }, /tls/],
-  [{ broker: { tokens: {} } }, /tokens\.anonymous.*allowed.*refused/],
+  [{ broker: { tokens: { anonymous: 'no' } } }, /anonymous.*allowed.*refused/],
   [{ zookeeper: { tls } }, /bookkeeper.*tls: is missing: zookeeper has it/],
   [
     { bookkeeper: { tls }, broker: { tls: { ...tls, certificates: 'secret' } } },

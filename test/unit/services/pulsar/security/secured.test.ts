@@ -33,7 +33,7 @@ it('wants the same files, and lacks nothing for its start, while the secret cann
 });
 
 it('starts no new broker without a key, and leaves one that runs as it is', async () => {
-  const missing = [expect.objectContaining({ missing: 'key "pulsar-tls" in secret orders' })];
+  const missing = [expect.objectContaining({ missing: 'key "pulsar-tokens" in secret orders' })];
   const fresh = await brokerHost().pass(closed, ['peer']);
   expect(fresh).toMatchObject({ settings: '', stages: [{ name: 'broker', prerequisites: missing }] });
   const { pass } = brokerHost();

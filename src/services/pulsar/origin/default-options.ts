@@ -1,13 +1,15 @@
-/** The option `tls` that the servers of a new cluster get, and the configurations that cannot have it. Pure. */
+/** The options `tls` and `tokens` that servers get by default, and the configurations that cannot have them. Pure. */
 import { isFields } from '../../../lib/json.ts';
 import { isBefore } from '../../../lib/version.ts';
 import type { AgentConfig } from '../../../model/config.ts';
 import type { JsonObject } from '../../../model/json.ts';
+import type { PulsarOrigin } from '../../../model/roles.ts';
 import { settings } from '../../common/options.ts';
 import * as broker from '../broker/options.ts';
 import * as proxy from '../proxy/options.ts';
 import { defaultLinks } from '../security/goal.ts';
 import { securityProblems } from '../security/validate.ts';
+import { hasMade, newOrigin } from './origin.ts';
 
 type Service = AgentConfig['services'][string];
 
@@ -20,15 +22,47 @@ export const isOptedOut = ({ services }: AgentConfig): boolean =>
 
 export const takesDefault = (one: Service): boolean => isMember(one) && one.options['tls'] === undefined;
 
-/** Plain ports stay open: applications, and whatever else uses the ensemble, have no certificate yet. */
-export const withDefaultTls = (config: AgentConfig): AgentConfig => {
-  if (isOptedOut(config) || !Object.values(config.services).some(takesDefault)) return config;
-  const services = Object.entries(config.services).map(([name, one]) => [
-    name,
-    takesDefault(one) ? { ...one, options: { ...one.options, tls: { plain: 'open' } } } : one,
-  ]);
-  return { ...config, services: Object.fromEntries(services) };
+/** Applications connect to it. */
+export const servesClients = ({ profile }: Service): boolean =>
+  defaultLinks(profile)?.serves.includes('tokens') === true;
+
+/** Its options say nothing of logins, neither that it has none nor that it has another kind. */
+export const takesDefaultTokens = (one: Service): boolean =>
+  isMember(one) &&
+  servesClients(one) &&
+  one.options['tokens'] === undefined &&
+  one.options['tls'] !== 'off' &&
+  !(isFields(one.options['settings']) && 'authenticationEnabled' in one.options['settings']);
+
+/** A proxy has tokens only if the brokers beside it do. */
+const defaultTokens = (one: Service, { services }: AgentConfig): JsonObject | undefined => {
+  const broker = Object.values(services).find(({ profile }) => profile === 'broker') ?? one;
+  if (!takesDefaultTokens(one) || !takesDefaultTokens(broker)) return undefined;
+  return one === broker && one.profile === 'broker' ? { super_users: ['admin'] } : {};
 };
+
+/** The options that a service lacks. Plain ports stay open for as long as their clients may have no certificate or token. */
+export const defaultOptions = (one: Service, config: AgentConfig, origin: PulsarOrigin): JsonObject => {
+  if (!origin.tls) return {};
+  const plain = hasMade(origin, servesClients(one) ? 'clients' : 'servers') ? 'closed' : 'open';
+  const tokens = hasMade(origin, 'clients') ? defaultTokens(one, config) : undefined;
+  return { ...(takesDefault(one) && !isOptedOut(config) && { tls: { plain } }), ...(tokens && { tokens }) };
+};
+
+/** The same object if there is nothing to add. */
+export const withDefaultOptions = (config: AgentConfig, origin: PulsarOrigin): AgentConfig => {
+  const added = Object.entries(config.services).flatMap(([name, one]) => {
+    const more = defaultOptions(one, config, origin);
+    return Object.keys(more).length === 0 ? [] : [[name, { ...one, options: { ...one.options, ...more } }]];
+  });
+  return added.length === 0
+    ? config
+    : { ...config, services: { ...config.services, ...Object.fromEntries(added) } };
+};
+
+/** With TLS offered, and nothing required. */
+export const withDefaultTls = (config: AgentConfig): AgentConfig =>
+  withDefaultOptions(config, newOrigin(undefined, 1));
 
 export interface AddedPort {
   readonly port: number;
@@ -60,7 +94,7 @@ export const versionObstacle = (version: string | undefined): string | undefined
     ? `Pulsar ${version} cannot read the agents' certificates`
     : undefined;
 
-/** What keeps one service from running with the default. `config` has the default already. */
+/** What keeps one service from running with the defaults. `config` has them already. */
 export const conflictsOf = (service: string, config: AgentConfig): readonly string[] => {
   const { profile = '', options = {} } = config.services[service] ?? {};
   if (defaultLinks(profile) === undefined) return [];
@@ -74,7 +108,7 @@ export const conflictsOf = (service: string, config: AgentConfig): readonly stri
   ];
 };
 
-/** Why a cluster that forms with this configuration stays plain, as it did before there was a default. */
+/** Why this configuration cannot have TLS by default. */
 export const configObstacle = (config: AgentConfig): string | undefined => {
   if (isOptedOut(config)) return 'it was formed with tls: off';
   const secure = withDefaultTls(config);
