@@ -1,5 +1,4 @@
-# The configuration of a cluster that admits any client. Begin a new one with secure.yaml.
-# Every process on the hosts can read it, so it holds no secrets.
+# The configuration of every host. Every process on the hosts can read it, so it holds no secrets.
 cluster:
   name: events
   provider: aws-asg
@@ -20,5 +19,16 @@ services:
   broker:
     profile: broker
     options:
+      tenants:
+        shop:
+          namespaces:
+            orders:
+              retention: { time: 7d, size: 20GiB }
+              grants: { orders: [produce, consume] }
       settings:
         maxProducersPerTopic: 200
+  pulsar-proxy:
+    profile: pulsar-proxy
+    options:
+      # Clients verify the load balancer's name.
+      tls: { names: ["*.elb.${instance.region}.amazonaws.com"] }

@@ -2,10 +2,13 @@
 # The region and the credentials come from the environment, as for the AWS CLI.
 
 locals {
-  # Clients use the proxies if these take only TLS and the brokers do too.
-  is_proxied = alltrue([
-    for service in ["broker", "pulsar-proxy"] : try(yamldecode(file(var.configuration)).services[service].options.tls.plain == "closed", false)
-  ])
+  services = yamldecode(var.configuration == null ? yamldecode(file("${path.module}/user-data.yaml")).write_files[0].content : file(var.configuration)).services
+
+  # Clients get the plain ports while the brokers' option tls keeps them open. Terraform reads YAML's off as false.
+  is_plain = contains(["open", "off", "false"], try(local.services.broker.options.tls.plain, tostring(local.services.broker.options.tls), "closed"))
+  ports    = local.is_plain ? [6650, 8080] : [6651, 8443]
+  # Otherwise they use the proxies, if there are any.
+  is_proxied = !local.is_plain && contains(keys(local.services), "pulsar-proxy")
 }
 
 module "network" {
@@ -48,9 +51,9 @@ module "pulsar" {
 
   # Without proxies, a client looks its topic up through the balancer, and then connects to the broker that has it.
   balancer_name = "${var.name}-brokers"
-  targets       = local.is_proxied ? { proxy = { port = 6661 }, admin = { port = 8453 } } : { broker = { port = 6650 }, web = { port = 8080 } }
-  listeners     = local.is_proxied ? { 6651 = "proxy", 8443 = "admin" } : { 6650 = "broker", 8080 = "web" }
-  direct_ports  = local.is_proxied ? [] : [6650, 8080]
+  targets       = local.is_proxied ? { proxy = { port = 6661 }, admin = { port = 8453 } } : { broker = { port = local.ports[0] }, web = { port = local.ports[1] } }
+  listeners     = zipmap(local.ports, local.is_proxied ? ["proxy", "admin"] : ["broker", "web"])
+  direct_ports  = local.is_proxied ? [] : local.ports
 }
 
 # Refuses a plan that replaces the subnets or the secret. It stands outside the modules, because their own

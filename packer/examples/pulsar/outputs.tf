@@ -1,11 +1,11 @@
 output "service_url" {
   description = "For producers and consumers."
-  value       = local.is_proxied ? "pulsar+ssl://${module.pulsar.address}:6651" : "pulsar://${module.pulsar.address}:6650"
+  value       = local.is_plain ? "pulsar://${module.pulsar.address}:6650" : "pulsar+ssl://${module.pulsar.address}:6651"
 }
 
 output "admin_url" {
   description = "For pulsar-admin."
-  value       = local.is_proxied ? "https://${module.pulsar.address}:8443" : "http://${module.pulsar.address}:8080"
+  value       = local.is_plain ? "http://${module.pulsar.address}:8080" : "https://${module.pulsar.address}:8443"
 }
 
 output "clients_security_group" {

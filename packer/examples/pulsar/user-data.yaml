@@ -25,3 +25,17 @@ write_files:
           options: { racks: zone }
         broker:
           profile: broker
+          options:
+            tenants:
+              shop:
+                namespaces:
+                  orders:
+                    retention: { time: 7d, size: 20GiB }
+                    grants: { orders: [produce, consume] }
+            settings:
+              maxProducersPerTopic: 200
+        pulsar-proxy:
+          profile: pulsar-proxy
+          options:
+            # Clients verify the load balancer's name.
+            tls: { names: ["*.elb.${instance.region}.amazonaws.com"] }

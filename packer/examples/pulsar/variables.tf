@@ -24,7 +24,7 @@ variable "public_key" {
 variable "configuration" {
   type        = string
   default     = null
-  description = "A file such as secure.yaml, to store for all hosts in place of the one in user-data.yaml. An edit then replaces no host."
+  description = "A file such as agent.yaml, to store for all hosts in place of the one in user-data.yaml. An edit then replaces no host."
 }
 
 variable "configuration_store" {

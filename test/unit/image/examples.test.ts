@@ -27,7 +27,7 @@ const configured = (folder: string): string => {
 describe.for([
   { folder: '.', services: ['mysql', 'orchestrator'] },
   { folder: 'postgresql', services: ['db'] },
-  { folder: 'pulsar', services: ['zookeeper', 'bookkeeper', 'broker'] },
+  { folder: 'pulsar', services: ['zookeeper', 'bookkeeper', 'broker', 'pulsar-proxy'] },
 ])('the example with $services', ({ folder, services }) => {
   it('writes a configuration that the agent takes', async () => {
     const { config, warnings } = await loadConfig(configured(folder), profiles);
@@ -57,11 +57,8 @@ describe.for([
   });
 });
 
-it("the configuration of Pulsar's start page needs the same policy", async () => {
-  const file = join(room, 'agent.yaml');
-  writeFileSync(file, read('pulsar', 'secure.yaml'));
-  expect((await loadConfig(file, profiles)).warnings).toEqual([]);
-  expect(JSON.parse(read('pulsar', 'policy.json'))).toEqual(await policyOf(file, { reviews: true }));
+it("Pulsar's hosts get the same configuration, whether it is stored or not", () => {
+  expect(parse(readFileSync(configured('pulsar'), 'utf8'))).toEqual(parse(read('pulsar', 'agent.yaml')));
 });
 
 it('the primary is probed for a stalled disk', async () => {
