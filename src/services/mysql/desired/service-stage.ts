@@ -26,7 +26,7 @@ import { type MysqlOptions, packagesOf } from '../options.ts';
 import { recoveryWants } from '../rejoin/rollback.ts';
 import { validationWant } from '../settings/server-validation.ts';
 import { staleChannelWants } from '../source/stale-channel.ts';
-import { certificateWants } from '../tls/desired.ts';
+import { certificateWants, untilLostCertificate } from '../tls/desired.ts';
 import { tlsStateOf } from '../tls/state.ts';
 import { heldForCommits } from '../upgrade/restarts.ts';
 import { bootWants } from './boot-files.ts';
@@ -211,6 +211,9 @@ const onData = (input: Input, facts: Facts, observed: Observed, config: ConfigIn
   }
   const away = beforeSettings(input, facts, observed, datadir.value);
   if (away !== undefined) return away;
+  const isStoppedMember = config.marker?.decided === true && observed.server.kind === 'unknown';
+  const withoutTls = untilLostCertificate(tlsStateOf(input, facts, observed), isStoppedMember);
+  if (withoutTls.length > 0) return withoutTls;
   const incarnation = lastKnown(facts.members)?.value.incarnation ?? config.marker?.incarnation;
   if (incarnation === undefined) {
     const because = facts.members.kind === 'unknown' ? facts.members.because : '';

@@ -119,7 +119,9 @@ const shouldRequire = (
 export const decideTls = (tls: ObservedTls, own: MemberTls, others: Others): TlsPlan => {
   const parties = [own, ...others.members.filter((one) => one !== undefined), ...others.clients];
   const certificate = chooseCertificate(tls, parties, others.quorum);
-  const offers = certificate !== undefined && shouldOffer(tls, own, others, parties);
+  // Only the option lowers the mode. A server that has lost its certificate waits for another.
+  const mayOffer = certificate !== undefined || (tls.written.offers && tls.mode !== 'off');
+  const offers = mayOffer && shouldOffer(tls, own, others, parties);
   return {
     certificate,
     authorities: chooseAuthorities(tls, parties, others.quorum),

@@ -46,12 +46,19 @@ export const certificateWants = (plan: TlsPlan | undefined): readonly Want[] => 
 
 /** Keeps a new server off the network until it can offer TLS. */
 export const untilCertificate = (tls: TlsState | undefined): readonly Want[] => {
-  if (tls?.problem === undefined || tls.mode === 'off' || tls.plan.offers) return [];
+  if (tls?.problem === undefined || tls.mode === 'off' || tls.plan.certificate !== undefined) return [];
   const { because, remedy, until } = tls.problem;
   return [
     until === undefined ? refuse(because, remedy) : waitFor('barrier', until, ['its certificate'], because),
   ];
 };
+
+/**
+ * Keeps a server that had TLS from a start without it. After a new root volume no file shows that it had, so a member that does not
+ * run waits for the secret.
+ */
+export const untilLostCertificate = (tls: TlsState | undefined, isStoppedMember: boolean): readonly Want[] =>
+  tls?.plan.offers || (isStoppedMember && tls?.problem?.until !== undefined) ? untilCertificate(tls) : [];
 
 const clientWants = ({ plan, written, own }: TlsState): readonly Want[] => {
   const textOf = ({ authorities }: Pick<TlsPlan, 'authorities'>) =>

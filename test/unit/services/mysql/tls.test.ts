@@ -5,7 +5,7 @@ import type { PeerAnswer } from '../../../../src/model/peer.ts';
 import { known } from '../../../../src/model/reading.ts';
 import type { Origin } from '../../../../src/model/roles.ts';
 import { optionsSchema } from '../../../../src/services/mysql/options.ts';
-import { untilCertificate } from '../../../../src/services/mysql/tls/desired.ts';
+import { untilCertificate, untilLostCertificate } from '../../../../src/services/mysql/tls/desired.ts';
 import { tlsModeIn, tlsProblems } from '../../../../src/services/mysql/tls/mode.ts';
 import type {
   MemberCertificate,
@@ -140,6 +140,34 @@ describe('a member', () => {
     expect(untilCertificate(stateOf(nobody, lacking, { certificate: undefined }))).toMatchObject([
       { kind: 'refuse', remedy: 'add it' },
     ]);
+  });
+
+  describe('that has lost its certificate while the secret is unreadable', () => {
+    const problem = { because: 'it was never read', remedy: 'see agent doctor', until: 'the secret is read' };
+    const lost = (tls: Partial<ObservedTls> = {}, files: Partial<WrittenTls> = { requires: true }) =>
+      stateOf(
+        nobody,
+        { authorities: [], certificates: [], problem, ...tls },
+        { certificate: undefined, ...files },
+      );
+    const waits = [{ kind: 'wait', until: 'the secret is read' }];
+
+    it.each(['require', undefined] as const)('keeps its mode, and waits, under the mode %s', (mode) => {
+      expect(lost({ mode })?.plan).toMatchObject({ offers: true, requires: true });
+      expect(untilLostCertificate(lost({ mode }), false)).toMatchObject(waits);
+    });
+
+    it('is not started on a new root volume, whose files do not show the mode', () => {
+      const blank = lost({}, { offers: false, verifies: undefined });
+      expect(untilLostCertificate(blank, true)).toMatchObject(waits);
+      expect(untilLostCertificate(blank, false)).toEqual([]);
+    });
+
+    it('still follows an option that lowers the mode', () => {
+      expect(lost({ mode: 'on' })?.plan).toMatchObject({ offers: true, requires: false });
+      expect(lost({ mode: 'off' })?.plan).toMatchObject({ offers: false, requires: false });
+      expect(untilLostCertificate(lost({ mode: 'off' }), true)).toEqual([]);
+    });
   });
 
   it('warns two weeks before its certificate expires', () => {
