@@ -148,7 +148,7 @@ export const showAwsToAllUnits = (host: Host, aws: Pick<Aws, 'environment'>): Pr
   );
 
 /** The agent's file, and where AWS is: all that distinguishes one host of an image from another is its metadata. */
-export const prepareHost = async (host: Host, aws: Aws, yaml: string): Promise<void> => {
+export const prepareHost = async (host: Host, aws: Pick<Aws, 'environment'>, yaml: string): Promise<void> => {
   await host.writeFile('/etc/hostkeel/agent.yaml', yaml);
   await host.writeFile(
     '/etc/systemd/system/hostkeel.service.d/aws.conf',

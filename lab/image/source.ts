@@ -91,6 +91,7 @@ export const postgresqlSourceImage = async (deb?: string): Promise<Image> => {
     'pgbackrest',
     'haproxy',
     'pgbouncer',
+    'nftables',
     'locales-all',
     'prometheus-postgres-exporter',
   ]);

@@ -34,6 +34,11 @@ if [ "$1" = 1 ]; then systemctl --quiet enable hostkeel.service; fi
 if [ "$1" = 1 ] && ! printf '%%s\n' 0.7.0 "$(agent version | cut -d ' ' -f 2)" | sort -VC && writes; then
   @hold@
 fi
+# These rules send pgBackRest to an agent that knows them.
+if [ -e /etc/hostkeel-metadata.nft ] && { [ "$1" = 0 ] || ! printf '%%s\n' 0.7.0 "$(agent version | cut -d ' ' -f 2)" | sort -VC; }; then
+  systemctl --quiet disable --now hostkeel-metadata.service || true
+  rm -f /etc/systemd/system/hostkeel-metadata.service /etc/hostkeel-metadata.nft
+fi
 if [ "$1" = 0 ]; then
   systemctl --quiet disable hostkeel.service
   if [ -d /run/systemd/system ]; then

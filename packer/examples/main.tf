@@ -11,6 +11,7 @@ module "network" {
   zones      = var.zones
   topic      = var.alert_topic
   cloudwatch = var.cloudwatch
+  sts        = var.engine == "postgresql"
   s3_region  = try(var.clone_from.region, null)
 }
 

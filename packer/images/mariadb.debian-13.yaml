@@ -5,6 +5,8 @@ packages:
   - { name: mariadb-server, version: "1:11.8.*" }
   # Copies of the data for new members are made with it.
   - { name: mariadb-backup, version: "1:11.8.*" }
+  # It keeps local users from the instance's role.
+  - { name: nftables, version: "*" }
   # For the profile router, which runs it under a unit of its own.
   - { name: haproxy, version: "*" }
   # For the option exporter, which runs it under a unit of its own.

@@ -4,6 +4,8 @@ tags: { server: postgresql-17, collation: glibc-2.41 icu-76 }
 packages:
   - { name: postgresql-17, version: "17.*" }
   - { name: pgbackrest, version: "*" }
+  # It keeps local users from the instance's role.
+  - { name: nftables, version: "*" }
   # For the profile router, which runs them under units of its own.
   - { name: haproxy, version: "*" }
   - { name: pgbouncer, version: "*" }

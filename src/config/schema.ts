@@ -203,8 +203,36 @@ const host = z
         `the age from which status calls the host's machine image old, or off; default ${showDuration(defaultImageMaxAgeMs)}`,
       ),
     volumes: volumesSchema,
+    data_on_root: z
+      .boolean()
+      .optional()
+      .describe('whether new data may begin on the root disk although a volume is not mounted'),
+    instance_metadata: z
+      .union(
+        [
+          z.enum(['allow', 'deny']),
+          z.array(
+            z.union([
+              z.string().min(1),
+              z
+                .int()
+                .min(0)
+                .max(2 ** 32 - 2),
+            ]),
+          ),
+        ],
+        {
+          error: 'expected allow, deny or a list of users, such as [cwagent]',
+        },
+      )
+      .optional()
+      .describe(
+        "whether local users other than root may reach the instance metadata, or a list of those who may; when absent, deny on a cluster's members",
+      ),
   })
-  .transform(({ memory, parallel_stages, image_max_age, volumes }) => ({
+  .transform(({ memory, parallel_stages, image_max_age, volumes, data_on_root, instance_metadata }) => ({
+    ...(data_on_root && { dataOnRoot: true }),
+    ...(instance_metadata && { instanceMetadata: instance_metadata }),
     ...(image_max_age && { imageMaxAgeMs: image_max_age }),
     ...(volumes && { volumes }),
     ...(memory === undefined ? {} : { memoryBytes: memory }),
@@ -242,7 +270,7 @@ export const serviceShape = {
     .enum(['allow', 'deny'])
     .optional()
     .describe(
-      "whether the service may reach the instance metadata, and with it the host's IAM role; when absent, deny for the servers of a new cluster unless a feature needs it, else allow",
+      "whether the service may reach the instance metadata, and with it the host's IAM role; when absent, deny for the agent's own servers unless a feature needs it, and allow for a described service",
     ),
   stage: stage.prefault({}).describe('how long the agent waits for this service, and what its failure means'),
 };

@@ -69,7 +69,7 @@ export interface OwnFactsSource {
 }
 
 export interface DaemonDeps
-  extends Pick<LoopParts, 'assemble'>,
+  extends Pick<LoopParts, 'assemble' | 'serveCredentials'>,
     Pick<ConfigurationWatchDeps, 'stored'>,
     Pick<CloudWatchSenderDeps, 'putMetrics'>,
     Pick<RootReplacementDeps, 'savedState'>,

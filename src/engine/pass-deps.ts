@@ -79,7 +79,7 @@ export interface PassDeps {
 }
 
 export interface CycleDeps extends PassDeps {
-  /** Stages that answer the cloud while it waits for this host. */
+  /** Stages of the whole host, such as those that answer the cloud while it waits for this one. */
   readonly awaited?: (facts: Facts) => readonly DesiredStage[];
   /** `seen`: what the last pass observed, if it still holds. */
   readonly check: (

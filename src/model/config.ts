@@ -114,6 +114,9 @@ export interface AgentConfig {
     readonly parallelStages?: number;
     readonly imageMaxAgeMs?: number | 'off';
     readonly volumes?: readonly VolumeConfig[];
+    readonly dataOnRoot?: boolean;
+    /** For local users. A list has the names or ids of those who are allowed. Absent: the services decide. */
+    readonly instanceMetadata?: MetadataAccess | readonly (string | number)[];
   };
   readonly services: { readonly [name: string]: ServiceConfig };
 }

@@ -18,6 +18,8 @@ export const preparedForMs = 30 * 60_000;
 export interface DataPlaces {
   /** The first one also takes the saved state. */
   readonly directories: readonly string[];
+  /** The file that shows that there is data, where a package may have left other files. */
+  readonly marker?: string;
   /** A directory whose entries are links to more data. */
   readonly links?: string;
   /** The files with transactions that a failover has left out, and that the agent has saved for an operator. */

@@ -6,11 +6,10 @@ import { originOf } from '../failover/lossless/origin.ts';
 import { onceEach } from '../lib/once-each.ts';
 import type { AgentConfig } from '../model/config.ts';
 import type { Facts } from '../model/facts.ts';
-import { formedNow, type MetadataFacts, metadataFactsOf } from '../model/formed.ts';
+import { formedNow, type MetadataFacts, metadataFactsOf, pulsarUsersHaveRole } from '../model/formed.ts';
 import { unitNameOf } from '../model/program.ts';
 import { lastKnown } from '../model/reading.ts';
 import type { MetadataRules } from './common/instance-metadata.ts';
-import type { Settings } from './common/options.ts';
 import { tlsOption, tlsSettingsOf } from './common/tls-option.ts';
 import type { Options as DescribedOptions } from './described/options.ts';
 import { unitIn } from './described/places.ts';
@@ -22,8 +21,14 @@ import { paths } from './orchestrator/paths.ts';
 import { backupKeys } from './postgresql/backup/options.ts';
 import { memberPlacesOf } from './postgresql/cluster/places.ts';
 import type { PostgresqlOptions } from './postgresql/options.ts';
+import { account } from './postgresql/places.ts';
+import { placesOf as bookiePlaces, unitName as bookieUnit } from './pulsar/bookkeeper/places.ts';
 import type { Observed as BrokerObserved } from './pulsar/broker/observed.ts';
-import { unitName as brokerUnit } from './pulsar/broker/places.ts';
+import type { BrokerOptions } from './pulsar/broker/options.ts';
+import { placesOf as brokerPlaces, unitName as brokerUnit } from './pulsar/broker/places.ts';
+import { recordedIn } from './pulsar/origin/origin.ts';
+import { placesOf as proxyPlaces, unitName as proxyUnit } from './pulsar/proxy/places.ts';
+import { placesOf as zookeeperPlaces, unitName as zookeeperUnit } from './pulsar/zookeeper/places.ts';
 
 const mysqlOptionsIn = onceEach((config: AgentConfig) => {
   const own = Object.values(config.services).find(({ profile }) => profile === mysqlProfile.name);
@@ -49,10 +54,26 @@ const mysqlFormedAs = ({ config }: ProfileInput<unknown>, facts: Facts): Metadat
   return formedAs(facts, options?.adopt === true || (options?.clone ?? options?.backup?.begin) !== undefined);
 };
 
+/** Only the first claim tells whether a single server brings its data, and with it what it allows. */
 const postgresqlFormedAs = ({ options }: ProfileInput<PostgresqlOptions>, facts: Facts) =>
-  options.replication === true
-    ? formedAs(facts, (options.clone ?? options.backup?.begin) !== undefined)
-    : undefined;
+  options.replication === true ? formedAs(facts, true) : undefined;
+
+const archivesByRole = ({ options }: ProfileInput<PostgresqlOptions>, { secrets }: Facts): boolean => {
+  const credentials = lastKnown(secrets)?.value.credentials;
+  return (
+    credentials !== undefined && backupKeys(options.backup).some((key) => credentials[key] === undefined)
+  );
+};
+
+const ofPulsar = <Options>(unit: string, placesOf: (options: Options) => { readonly user: string }) =>
+  ({
+    unit: () => unit,
+    user: ({ options }) => placesOf(options).user,
+    usersHaveRole: (_, { roles }) => {
+      const record = lastKnown(roles)?.value;
+      return record && pulsarUsersHaveRole(recordedIn(record)?.defaults);
+    },
+  }) satisfies MetadataRules<Options, object>;
 
 const isHardened = (input: ProfileInput<unknown>, facts: Facts): boolean | undefined => {
   if (asksForTls(mysqlOptionsIn(input.config).options?.tls)) return true;
@@ -68,17 +89,30 @@ const settingLike = (settings: object, pattern: RegExp): string | undefined => {
 
 export const mysql: MetadataRules<MysqlOptions, MysqlObserved> = {
   unit: (_, { dialect }) => dialects[dialect].unit,
+  user: () => 'mysql',
+  usersHaveRole: (input, facts) => mysqlFormedAs(input, facts)?.usersHaveRole,
   denies: isHardened,
   feature: ({ options }) => settingLike(options.settings, /aws[-_]key[-_]management|keyring[-_]aws/i),
 };
 
 /** Its hooks are all the agent's. Users' commands are mysql's `actions`, which run in units of their own. */
-export const orchestrator: MetadataRules<unknown, object> = { unit: () => paths.unit, denies: isHardened };
+export const orchestrator: MetadataRules<unknown, object> = {
+  unit: () => paths.unit,
+  user: () => paths.user,
+  denies: isHardened,
+};
 
-export const router: MetadataRules<unknown, object> = { unit: ({ service }) => unitNameOf(service) };
+export const router: MetadataRules<unknown, object> = {
+  unit: ({ service }) => unitNameOf(service),
+  user: () => 'haproxy',
+};
 
 export const postgresql: MetadataRules<PostgresqlOptions, object> = {
   unit: ({ service }) => unitNameOf(service),
+  user: () => account,
+  usersHaveRole: (input, facts) =>
+    input.options.replication !== true || postgresqlFormedAs(input, facts)?.usersHaveRole,
+  hasRepository: (input, facts) => input.options.replication === true && archivesByRole(input, facts),
   helpers: (input) => [memberPlacesOf(input).fillUnit],
   denies: (input, facts, isNew) =>
     backupKeys(input.options.backup).length > 0 && lastKnown(facts.secrets) === undefined
@@ -86,16 +120,19 @@ export const postgresql: MetadataRules<PostgresqlOptions, object> = {
       : isNew ||
         postgresqlFormedAs(input, facts)?.postgresqlHasRole === false ||
         asksForTls(input.config.services[input.service]?.options['tls']),
-  feature: ({ options }, { secrets }) => {
-    const credentials = lastKnown(secrets)?.value.credentials;
-    return credentials && backupKeys(options.backup).some((key) => credentials[key] === undefined)
+  // A single server may run without a daemon, so nobody would renew narrower credentials.
+  feature: (input, facts) =>
+    input.options.replication !== true && archivesByRole(input, facts)
       ? 'backups to S3 without a key in the secret'
-      : settingLike(options.settings, /^(archive_command|archive_library|restore_command)=./i);
-  },
+      : settingLike(input.options.settings, /^(archive_command|archive_library|restore_command)=./i),
 };
 
-export const broker: MetadataRules<{ readonly settings: Settings }, Pick<BrokerObserved, 'settingsFiles'>> = {
-  unit: () => brokerUnit,
+export const zookeeper = ofPulsar(zookeeperUnit, zookeeperPlaces);
+export const bookkeeper = ofPulsar(bookieUnit, bookiePlaces);
+export const pulsarProxy = ofPulsar(proxyUnit, proxyPlaces);
+
+export const broker: MetadataRules<BrokerOptions, Pick<BrokerObserved, 'settingsFiles'>> = {
+  ...ofPulsar(brokerUnit, brokerPlaces),
   feature: ({ options }, _, { settingsFiles }) => {
     // The image's own broker.conf may name the driver.
     const written = settingsFiles && lastKnown(settingsFiles)?.value.written;
@@ -103,4 +140,8 @@ export const broker: MetadataRules<{ readonly settings: Settings }, Pick<BrokerO
   },
 };
 
-export const described: MetadataRules<DescribedOptions, object> = { unit: unitIn, isOptIn: true };
+export const described: MetadataRules<DescribedOptions, object> = {
+  unit: unitIn,
+  user: ({ options }) => options.user ?? 'root',
+  isOptIn: true,
+};

@@ -27,7 +27,10 @@ afterAll(() => reader?.stop());
 const booted = async (name: string): Promise<readonly string[]> => {
   const { policy, userData } = await boot(reader, name);
   // The emulator holds no call to S3 to the policy.
-  const own = policy.Statement.filter(({ Action }) => !Action.includes('ssmmessages:OpenControlChannel'));
+  const own = policy.Statement.filter(
+    ({ Action }) =>
+      !['ssmmessages:OpenControlChannel', 'sts:AssumeRole'].some((action) => Action.includes(action)),
+  );
   expect(new Set(own)).toEqual(
     new Set(JSON.parse(await agentOnInstance(reader, 'iam-policy', '--doctor')).Statement),
   );

@@ -80,7 +80,7 @@ const expectPrintedRights = async (): Promise<void> => {
   const file = join(reader.checkout, 'whole.yaml');
   writeFileSync(file, stringify({ ...parse(await stored()), configuration }));
   const granted = (await stateOf(reader))('iam_role_policy')
-    .filter(({ name }) => name !== 'fleet')
+    .filter(({ name }) => name !== 'fleet' && name !== 'itself')
     .flatMap(({ policy }) => JSON.parse(String(policy)).Statement);
   const { Statement } = await policyOf(file, { reviews: true });
   // The module's bucket has no KMS key.

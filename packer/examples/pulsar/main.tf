@@ -16,6 +16,7 @@ module "network" {
   name       = var.name
   zones      = var.zones
   cloudwatch = var.cloudwatch
+  sts        = false
 }
 
 module "pulsar" {

@@ -53,6 +53,10 @@ export const writeAsServer = async (work: Work, path: string, input: string): Pr
 };
 
 const remedies: readonly (readonly [RegExp, string])[] = [
+  [
+    /temporary credentials|169\.254\.169\.254/,
+    'check that the agent runs, and read the line "instance metadata" of agent doctor',
+  ],
   [/unable to acquire lock/, 'wait until the other run has ended'],
   [/^unable to check pg2/, 'members need the same version of pgBackRest, and the same directory'],
   [/VersionNotSupportedError/, 'install a pgBackRest that is newer than this major version of PostgreSQL'],

@@ -6,6 +6,7 @@ import { readVitals } from '../../host/vitals/read.ts';
 import { columns } from '../../lib/columns.ts';
 import { type Style, styled } from '../../lib/style.ts';
 import { UsageError } from '../../model/usage-error.ts';
+import { repositoryCredentials } from '../../providers/aws/repository-credentials.ts';
 import { vitalsText } from '../../status/reports/vitals.ts';
 import { type Command, type CommandContext, emit, flag, optionFlag, repeated, valued } from '../command.ts';
 import { certificateProbes } from '../doctor/certificates.ts';
@@ -17,6 +18,7 @@ import { keysProbe } from '../doctor/keys.ts';
 import { packageProbes } from '../doctor/packages.ts';
 import { metadataProbe, rootProbe } from '../doctor/privileges.ts';
 import { insideProbes, probesFor } from '../doctor/probes.ts';
+import { rootDiskProbes } from '../doctor/root-disk.ts';
 import { storedProbe } from '../doctor/stored.ts';
 import { supportProbe } from '../doctor/support.ts';
 import { backupsOf, cloningOf } from './with-backups.ts';
@@ -90,10 +92,21 @@ const probesOf = async (
         return services.find((one) => one.name === name)?.check(base, ports.service, limits) ?? [];
       }),
       ...cloudWatchProbes({ ...adapters, env: ctx.env, region: identity.region }, config),
+      ...(await rootDiskProbes(config, services, ports.service)),
       ...packageProbes(adapters.packages, services),
       ...(ctx.paths.root === '/'
         ? [
-            metadataProbe(adapters.processes, collector, services, state.now()),
+            metadataProbe(
+              {
+                processes: adapters.processes,
+                collector,
+                config,
+                credentialsFor: (...asked) =>
+                  repositoryCredentials({ ...adapters, env: ctx.env, region: identity.region }, ...asked),
+              },
+              services,
+              state.now(),
+            ),
             rootProbe(agent.config, opened.sources),
             supportProbe(adapters),
           ]

@@ -8,12 +8,14 @@ import { covers } from '../../host/tcp/prefixes.ts';
 import { messageOf } from '../../lib/message.ts';
 import type { CallContext } from '../../model/call.ts';
 import type { AgentConfig } from '../../model/config.ts';
-import { type MetadataDecision, metadataAddresses } from '../../model/instance-metadata.ts';
+import { OperatorError } from '../../model/errors.ts';
+import { metadataAddresses, metadataFirewall } from '../../model/instance-metadata.ts';
 import { docPage, reloadAgent } from '../../model/remedies.ts';
+import type { Repository } from '../../model/repository.ts';
 import type { AgentState } from '../../model/state.ts';
+import { type Decided, decisionsOf, metadataUsersOf } from '../../services/metadata-firewall.ts';
 import type { Finding, Probe } from './doctor.ts';
 
-type Decided = MetadataDecision & { readonly service: string };
 type Warning = Required<Pick<Finding, 'found' | 'remedy'>>;
 
 const summed = (warnings: readonly Warning[], fine: readonly string[]): Omit<Finding, 'subject'> => ({
@@ -37,7 +39,7 @@ const unenforced = async (
     };
   const open: Decided[] = [];
   for (const one of denied) {
-    const argv = ['systemctl', 'show', '--property=IPAddressDeny,IPAddressAllow', '--', one.unit];
+    const argv = ['systemctl', 'show', '--property=IPAddressDeny,IPAddressAllow', '--', `${one.unit}`];
     const { stdout } = await processes.run(argv, {}, ctx);
     const has = (list: string, address: string): boolean =>
       covers(new RegExp(`^${list}=(.*)`, 'm').exec(stdout)?.[1] ?? '', address);
@@ -51,48 +53,99 @@ const unenforced = async (
   };
 };
 
-const metadataFinding = async (processes: Processes, decided: readonly Decided[], ctx: CallContext) => {
+export interface MetadataProbeDeps {
+  readonly processes: Processes;
+  readonly collector: Pick<Collector, 'base' | 'observe'>;
+  readonly config: AgentConfig;
+  readonly credentialsFor: (repositories: readonly Repository[], ctx: CallContext) => Promise<unknown>;
+}
+
+/** Whether nftables keeps local users out. Undefined where that is not asked of it. */
+const usersFinding = async (
+  { processes, config }: MetadataProbeDeps,
+  decided: readonly Decided[],
+  ctx: CallContext,
+) => {
+  const seen = decided.find(({ firewall }) => firewall !== undefined)?.firewall;
+  const option = config.host.instanceMetadata;
+  if (seen === undefined || option === 'allow') return undefined;
+  const users = metadataUsersOf(config, decided, seen);
+  if (users !== undefined && users.allowed === undefined)
+    return {
+      found: 'open to local users',
+      remedy: `write host.instance_metadata: deny (or allow), then ${reloadAgent}`,
+    };
+  const listed = await processes
+    .run(['nft', 'list', 'table', ...metadataFirewall.table.split(' ')], {}, ctx)
+    .catch(() => undefined);
+  return listed?.stdout.includes('skuid !=')
+    ? 'denied to local users'
+    : { found: 'open to local users: the rules of nftables are not loaded yet', remedy: 'agent status' };
+};
+
+const repositoryFinding = (deps: MetadataProbeDeps, { name, repository }: BoundService, ctx: CallContext) =>
+  deps.credentialsFor(repository ? [repository] : [], ctx).then(
+    () => `${name} gets credentials for its backups alone`,
+    (error: unknown) => ({
+      found: `${name} gets no credentials for its backups: ${messageOf(error)}`,
+      remedy: error instanceof OperatorError ? error.remedy : 'agent logs',
+    }),
+  );
+
+const metadataFinding = async (
+  deps: MetadataProbeDeps,
+  services: readonly BoundService[],
+  all: readonly Decided[],
+  ctx: CallContext,
+) => {
+  const decided = all.filter(({ unit, access }) => unit !== undefined && access !== undefined);
   const denied = decided.filter(({ access }) => access === 'deny');
   const allowed = decided.filter(({ access }) => access === 'allow');
   const unasked = allowed.filter(({ by }) => by === 'default');
-  const fault = denied.length === 0 ? undefined : await unenforced(processes, denied, ctx);
+  const confined = services.filter(({ name }) =>
+    decided.some(({ service, access }) => service === name && access === 'repository'),
+  );
   const advice = {
     found: `open to ${namesOf(unasked)}, and with it any IAM role of this host`,
     remedy: `write instance_metadata: deny (or allow) beside the service's profile, then ${reloadAgent}`,
   };
+  const found = [
+    decided.length === 0 ? 'no rule applies to a service here' : undefined,
+    denied.length === 0
+      ? undefined
+      : ((await unenforced(deps.processes, denied, ctx)) ?? `denied to ${namesOf(denied)}`),
+    unasked.length === 0 ? undefined : advice,
+    await usersFinding(deps, all, ctx),
+    ...(await Promise.all(confined.map((service) => repositoryFinding(deps, service, ctx)))),
+    ...allowed
+      .filter(({ by }) => by !== 'default')
+      .map(
+        (one) => `allowed to ${one.service} ${one.by === 'feature' ? `for ${one.feature}` : 'by its option'}`,
+      ),
+  ];
   return summed(
-    [...(fault ? [fault] : []), ...(unasked.length > 0 ? [advice] : [])],
-    [
-      ...(decided.length === 0 ? ['no rule applies to a service here'] : []),
-      ...(denied.length > 0 && !fault ? [`denied to ${namesOf(denied)}`] : []),
-      ...allowed
-        .filter(({ by }) => by !== 'default')
-        .map(
-          (one) =>
-            `allowed to ${one.service} ${one.by === 'feature' ? `for ${one.feature}` : 'by its option'}`,
-        ),
-    ],
+    found.filter((one) => typeof one === 'object'),
+    found.filter((one) => typeof one === 'string'),
   );
 };
 
 export const metadataProbe = (
-  processes: Processes,
-  collector: Pick<Collector, 'base' | 'observe'>,
+  deps: MetadataProbeDeps,
   services: readonly BoundService[],
   state: AgentState,
 ): Probe => ({
   subject: 'instance metadata',
   needs: [],
   ask: async (signal) => {
+    const { collector } = deps;
     const ctx = { signal, deadlineMs: 4_000 };
     const recent = { membersMs: 60_000, secretsMs: 60_000, rolesMs: 60_000 };
     try {
       const facts = await collector.observe(await collector.base(state, recent, false, ctx), services, ctx);
-      const decided = services.flatMap((service) => {
-        const decision = service.instanceMetadata?.(facts);
-        return decision === undefined ? [] : [{ ...decision, service: service.name }];
+      return await metadataFinding(deps, services, decisionsOf(services, facts), {
+        signal,
+        deadlineMs: 15_000,
       });
-      return await metadataFinding(processes, decided, { signal, deadlineMs: 15_000 });
     } catch (error) {
       return { outcome: 'warn', found: `not checked: ${messageOf(error)}`, remedy: 'sudo agent doctor' };
     }

@@ -33,6 +33,7 @@ import type { RoleStore } from '../../providers/role-store/port.ts';
 import { copyingSecrets } from '../../providers/secrets/copy.ts';
 import { createSecrets } from '../../providers/secrets/index.ts';
 import { profiles } from '../../services/index.ts';
+import { metadataStages } from '../../services/metadata-firewall.ts';
 import { recordingFootprints } from './footprints.ts';
 import { type Copies, keptReadings } from './kept.ts';
 import { awaitedStages } from './lifecycle-hooks.ts';
@@ -204,7 +205,10 @@ export const assemble = async (options: AssembleOptions, signal: AbortSignal): P
       collector,
       engine,
       governor,
-      awaited: (facts) => awaitedStages(config, services, facts, governor.status),
+      awaited: (facts) => [
+        ...metadataStages(config, services, facts),
+        ...awaitedStages(config, services, facts, governor.status),
+      ],
       check: (base, ctx, seen) => runChecks(services, base, ports.service, ctx, seen),
       see: (facts) => options.see(facts, assembly),
       own: options.own,

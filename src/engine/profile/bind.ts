@@ -123,7 +123,7 @@ export interface BoundService {
   leftToDrain?(facts: Facts): number | undefined;
   /** What the launch hook waits for besides this host's health. */
   launchCondition?(facts: Facts): HookCondition | undefined;
-  /** Whether the server may reach the instance metadata; undefined without a server, or while that is not known. */
+  /** Whether the server may reach the instance metadata; undefined without a server. */
   instanceMetadata?(facts: Facts): MetadataDecision | undefined;
   /** The unit of its server or program, if it has one. */
   mainUnit?(facts: Facts): string | undefined;

@@ -1,10 +1,12 @@
 /** The ports through which profiles read the host. */
+
 import type { Files } from '../../host/files/port.ts';
 import type { Http } from '../../host/http/port.ts';
 import type { Processes } from '../../host/processes/port.ts';
 import type { Sql } from '../../host/sql/port.ts';
 import type { Lines } from '../../host/tcp/port.ts';
 import type { Units } from '../../host/units/port.ts';
+import type { UnmountedVolumes } from '../../host/volumes/port.ts';
 import type { CallContext } from '../../model/call.ts';
 import type { MemberList } from '../../model/membership.ts';
 import type { Reading } from '../../model/reading.ts';
@@ -21,6 +23,8 @@ export interface ServicePorts {
   readonly lines: Lines;
   /** For checks that are commands. */
   readonly processes: Processes;
+  /** Absent below another root. */
+  readonly unmountedVolumes?: UnmountedVolumes;
   /** Absent under `agent up`. */
   readonly groups?: Groups;
 }

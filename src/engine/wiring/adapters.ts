@@ -16,6 +16,7 @@ import { offlineUnits } from '../../host/units/offline.ts';
 import { shareQueries } from '../../host/units/shared-queries.ts';
 import { systemdUnits } from '../../host/units/systemd.ts';
 import { localUsers } from '../../host/users/local.ts';
+import { linuxUnmountedVolumes } from '../../host/volumes/unmounted.ts';
 import type { Paths } from '../../model/config.ts';
 import { stateDirectory } from '../../model/places.ts';
 import { createAws } from '../../providers/aws/client.ts';
@@ -45,6 +46,7 @@ export const createAdapters = (paths: Paths, env: { readonly [name: string]: str
     download: (async (wanted, ctx) =>
       (await import('../../host/http/download.ts')).downloads(wanted, ctx)) satisfies Downloads,
     lines: tcpLines(),
+    ...(paths.root === '/' && { unmountedVolumes: linuxUnmountedVolumes() }),
     aws,
     dns: async () => (await import('../../providers/dns/route53.ts')).route53(aws),
     machineId: (): string => {

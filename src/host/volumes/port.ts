@@ -25,3 +25,9 @@ export interface DiskActivity {
   /** A text for each thread of the unit that is in uninterruptible sleep. It stays the same until that thread has run. */
   blockedThreads(unit: string): Promise<readonly string[]>;
 }
+
+/**
+ * Describes each volume that may be meant for this path and is not mounted: one that /etc/fstab has for it, or, if the path is on the
+ * root disk, an attached one that nothing uses. Never rejects.
+ */
+export type UnmountedVolumes = (path: string) => Promise<readonly string[]>;

@@ -124,6 +124,9 @@ export const fleetActions = {
 /** AWS's Session Manager plugin calls these, with the operator's credentials. */
 export const pluginActions = { resume: 'ssm:ResumeSession', carry: 'ssmmessages:OpenDataChannel' } as const;
 
+/** For pgBackRest's credentials. The role's trust policy allows them, so no printed policy has them. */
+export type OwnRoleAction = 'sts:AssumeRole' | 'sts:GetCallerIdentity';
+
 export type FleetAction = (typeof fleetActions)[keyof typeof fleetActions][number];
 
 type Table = typeof iamActions;

@@ -2,7 +2,7 @@
 import { withDeadline } from '../../lib/deadline.ts';
 import type { CallContext } from '../../model/call.ts';
 import { ProviderError } from '../../model/errors.ts';
-import type { IamAction } from './actions.ts';
+import type { IamAction, OwnRoleAction } from './actions.ts';
 import { credentialDefaultProvider } from './credentials.ts';
 import { type Environment, endpointOf } from './endpoint.ts';
 import { toProviderError } from './errors.ts';
@@ -67,6 +67,10 @@ const build = (region: string, env: Environment) => {
       const sdk = await import('./clients/sns.ts');
       return { sdk, client: new sdk.SNSClient(once) };
     }),
+    sts: lazy(async () => {
+      const sdk = await import('./clients/sts.ts');
+      return { sdk, client: new sdk.STSClient(settings) };
+    }),
     cloudWatch: lazy(async () => {
       const sdk = await import('./clients/cloudwatch.ts');
       return { sdk, client: new sdk.CloudWatchClient(once) };
@@ -93,9 +97,9 @@ export type AwsClients = ReturnType<typeof build>;
 export interface AwsSource {
   readonly clients: AwsClients;
   /** Rejects with a ProviderError, or with the caller's reason for aborting. */
-  call<T>(action: IamAction, run: (signal: AbortSignal) => Promise<T>): Promise<T>;
+  call<T>(action: IamAction | OwnRoleAction, run: (signal: AbortSignal) => Promise<T>): Promise<T>;
   /** Action and address, for messages. */
-  where(action: IamAction): string;
+  where(action: IamAction | OwnRoleAction): string;
 }
 
 export interface Aws {
@@ -126,7 +130,7 @@ export const createAws = (env: Environment = process.env): Aws => {
   return {
     source(wanted, left) {
       const region = regionOf(wanted, env);
-      const endpoint = (action: IamAction): string => endpointOf(action, region, env);
+      const endpoint = (action: IamAction | OwnRoleAction): string => endpointOf(action, region, env);
       return {
         clients: clientsIn(region),
         where: (action) => `${action} at ${endpoint(action)}`,

@@ -1,5 +1,5 @@
 /** Works out a service's endpoint, for messages only. The SDK reads the same variables by itself. */
-import type { FleetAction, IamAction } from './actions.ts';
+import type { FleetAction, IamAction, OwnRoleAction } from './actions.ts';
 import { partitionOf } from './partition.ts';
 
 export type Environment = { readonly [name: string]: string | undefined };
@@ -30,7 +30,11 @@ const ownEndpoint = (service: string, region: string, env: Environment): string 
 };
 
 /** The specific variable wins over AWS_ENDPOINT_URL, which wins over AWS's own address. */
-export const endpointOf = (action: IamAction | FleetAction, region: string, env: Environment): string => {
+export const endpointOf = (
+  action: IamAction | FleetAction | OwnRoleAction,
+  region: string,
+  env: Environment,
+): string => {
   const service = action.slice(0, action.indexOf(':'));
   return env[variables[service] ?? ''] ?? env.AWS_ENDPOINT_URL ?? ownEndpoint(service, region, env);
 };

@@ -1,10 +1,10 @@
 /** Turns an error of the AWS SDK into a message with a remedy. Pure. */
 import { DeadlineExceeded } from '../../lib/deadline.ts';
 import { ProviderError, type ProviderFault } from '../../model/errors.ts';
-import { type FleetAction, type IamAction, reviewActions } from './actions.ts';
+import { type FleetAction, type IamAction, type OwnRoleAction, reviewActions } from './actions.ts';
 
 export interface AwsCall {
-  readonly action: IamAction | FleetAction;
+  readonly action: IamAction | FleetAction | OwnRoleAction;
   readonly endpoint: string;
   /** The name of the environment variable that sets a proxy for this endpoint. */
   readonly proxy?: string | undefined;

@@ -5,17 +5,31 @@
 
 import { dirname } from 'node:path';
 import { serviceReport } from '../../cluster/reports/service.ts';
-import type { Profile, ProfileInput } from '../../engine/profile/profile.ts';
+import type { Profile, ProfileInput, ServicePorts } from '../../engine/profile/profile.ts';
+import type { CallContext } from '../../model/call.ts';
 import type { Facts } from '../../model/facts.ts';
-import { denyMetadata, type MetadataDecision, metadataDropIn } from '../../model/instance-metadata.ts';
+import {
+  denyMetadata,
+  type MetadataDecision,
+  type MetadataFirewallSeen,
+  metadataDropIn,
+  metadataFirewall,
+  repositoryEndpoint,
+} from '../../model/instance-metadata.ts';
 import { isUnobserved } from '../../model/report.ts';
 import type { DesiredStage, FileWant } from '../../model/want.ts';
 import { textFile } from './desired-files.ts';
-import { earlierIn } from './observe.ts';
+import { earlierIn, within } from './observe.ts';
 
 export interface MetadataRules<Options, Observed> {
   /** The unit of the server, if there is one. */
   readonly unit: (input: ProfileInput<Options>, observed: Observed) => string | undefined;
+  /** The user that runs it. */
+  readonly user: (input: ProfileInput<Options>) => string;
+  /** For a member's server: whether the cluster lets local users take the role; undefined while that is not known. */
+  readonly usersHaveRole?: (input: ProfileInput<Options>, facts: Facts) => boolean | undefined;
+  /** Whether the server is a member's and archives to S3 by the role, so that the agent can give it narrower credentials. */
+  readonly hasRepository?: (input: ProfileInput<Options>, facts: Facts) => boolean;
   /** Other units that run the server's programs, and get its rule. */
   readonly helpers?: (input: ProfileInput<Options>) => readonly string[];
   /** Only the option denies access. */
@@ -26,32 +40,49 @@ export interface MetadataRules<Options, Observed> {
   readonly feature?: (input: ProfileInput<Options>, facts: Facts, observed: Observed) => string | undefined;
 }
 
-type Seen<Observed> = Observed & { readonly hasMetadataDropIn?: true };
+interface Own {
+  readonly hasMetadataDropIn?: true;
+  readonly metadataFirewall?: MetadataFirewallSeen;
+}
+type Seen<Observed> = Observed & Own;
 
-const lines = {
-  deny: denyMetadata,
-  allow:
-    '# It may reach the instance metadata. Without a new filter, a running unit would keep its old one.\nIPAccounting=yes',
-};
+const allowing =
+  '# It may reach the instance metadata. Without a new filter, a running unit would keep its old one.\nIPAccounting=yes';
 
-const dropInOf = (unit: string, { access }: MetadataDecision): FileWant => ({
+const dropInOf = (unit: string, denies: boolean): FileWant => ({
   ...textFile(
     metadataDropIn(unit),
-    `[Service]\n${lines[access]}\n`,
-    `it ${access === 'deny' ? 'may not' : 'may'} reach the instance metadata`,
+    `[Service]\n${denies ? denyMetadata : allowing}\n`,
+    denies ? 'it may not reach the instance metadata' : 'its unit does not filter the instance metadata',
   ),
   lasting: true,
 });
 
 /** Beside the unit's other files, so that systemd reads all in one reload, before the first start. */
-const withDropIn = (stage: DesiredStage, decision: MetadataDecision): DesiredStage => {
-  const { unit } = decision;
+const withDropIn = (stage: DesiredStage, unit: string, denies: boolean): DesiredStage => {
   const at = stage.wants.findIndex((want) =>
     want.kind === 'file'
       ? ['/etc', '/run'].some((top) => want.path.startsWith(`${top}/systemd/system/${unit}`))
       : want.kind === 'unit' && want.name === unit && want.running,
   );
-  return at < 0 ? stage : { ...stage, wants: stage.wants.toSpliced(at, 0, dropInOf(unit, decision)) };
+  return at < 0 ? stage : { ...stage, wants: stage.wants.toSpliced(at, 0, dropInOf(unit, denies)) };
+};
+
+const observeFirewall = async (
+  mayNeedRules: boolean,
+  { files, lines }: ServicePorts,
+  ctx: CallContext,
+): Promise<MetadataFirewallSeen | undefined> => {
+  const hasRules = await files.exists(metadataFirewall.rules);
+  const passwd = hasRules || mayNeedRules ? await files.text('/etc/passwd') : undefined;
+  if (passwd === undefined) return undefined;
+  const users = [...passwd.matchAll(/^([^:\n]+):[^:\n]*:(\d+):/gm)];
+  const question = { ...repositoryEndpoint, line: '', until: '' };
+  return {
+    hasRules,
+    isOpen: hasRules && (await lines.ask(question, within(ctx, 200))).kind === 'answer',
+    uids: Object.fromEntries(users.map(([, name, uid]) => [name, Number(uid)])),
+  };
 };
 
 /** For a service whose record has no origin. A host that joins takes after the members that have observed theirs. */
@@ -70,15 +101,31 @@ export const withMetadataRules = <Options, Observed extends object>(
   const unitOf = (input: Input, seen: Observed) =>
     input.config.foreground === undefined ? rules.unit(input, seen) : undefined;
   const optionOf = ({ service, config }: Input) => config.services[service]?.instanceMetadata;
-  const decide = (input: Input, facts: Facts, seen: Seen<Observed>): MetadataDecision | undefined => {
-    const unit = unitOf(input, seen);
+  const accessOf = (
+    input: Input,
+    facts: Facts,
+    seen: Seen<Observed>,
+    usersHaveRole: boolean | undefined,
+  ): Pick<MetadataDecision, 'access' | 'by' | 'feature'> => {
     const option = optionOf(input);
-    if (unit === undefined) return undefined;
-    if (option !== undefined) return { unit, access: option, by: 'option' };
+    const denial = rules.hasRepository?.(input, facts) ? 'repository' : 'deny';
+    if (option !== undefined) return { access: option === 'deny' ? denial : option, by: 'option' };
     const feature = rules.feature?.(input, facts, seen);
-    if (feature !== undefined) return { unit, access: 'allow', by: 'feature', feature };
-    const denies = deniesByDefault(input, facts, seen, unit);
-    return denies === undefined ? undefined : { unit, access: denies ? 'deny' : 'allow', by: 'default' };
+    if (feature !== undefined) return { access: 'allow', by: 'feature', feature };
+    if (denial === 'repository') return { access: usersHaveRole === false ? denial : 'allow', by: 'default' };
+    const denies = deniesByDefault(input, facts, seen, unitOf(input, seen) ?? '');
+    return { access: denies === undefined ? undefined : denies ? 'deny' : 'allow', by: 'default' };
+  };
+  const decide = (input: Input, facts: Facts, seen: Seen<Observed>): MetadataDecision | undefined => {
+    if (input.config.foreground !== undefined) return undefined;
+    const usersHaveRole = rules.usersHaveRole === undefined || rules.usersHaveRole(input, facts);
+    return {
+      unit: unitOf(input, seen),
+      user: rules.user(input),
+      ...accessOf(input, facts, seen, usersHaveRole),
+      others: usersHaveRole === undefined ? undefined : usersHaveRole ? 'allow' : 'deny',
+      firewall: seen.metadataFirewall,
+    };
   };
   const deniesByDefault = (input: Input, facts: Facts, seen: Seen<Observed>, unit: string) => {
     if (rules.isOptIn) return false;
@@ -99,23 +146,33 @@ export const withMetadataRules = <Options, Observed extends object>(
     observe: async (input, base, ports, ctx) => {
       const seen = await profile.observe(input, base, ports, ctx);
       const unit = unitOf(input, seen);
-      const earlier = earlierIn<{ readonly hasMetadataDropIn?: true }>(base);
+      const earlier = earlierIn<Own>(base);
       const exists = earlier
         ? earlier.hasMetadataDropIn
         : unit !== undefined && (await ports.files.exists(metadataDropIn(unit)).catch(() => false));
-      return exists ? { ...seen, hasMetadataDropIn: true } : seen;
+      const { foreground, host } = input.config;
+      const mayNeedRules = (rules.usersHaveRole ?? host.instanceMetadata) !== undefined;
+      const firewall =
+        earlier || foreground
+          ? earlier?.metadataFirewall
+          : await observeFirewall(mayNeedRules, ports, ctx).catch(() => undefined);
+      return {
+        ...seen,
+        ...(exists && { hasMetadataDropIn: true }),
+        ...(firewall && { metadataFirewall: firewall }),
+      };
     },
     desired: (input, facts, seen) => {
       const stages = profile.desired(input, facts, seen);
-      const decision = decide(input, facts, seen);
-      if (decision === undefined) return stages;
-      const hasFile =
-        decision.access === 'deny' ||
-        seen.hasMetadataDropIn ||
-        deniesByDefault(input, facts, seen, decision.unit);
-      const decisions = [decision, ...(rules.helpers?.(input) ?? []).map((unit) => ({ ...decision, unit }))];
+      const { unit, access } = decide(input, facts, seen) ?? {};
+      if (unit === undefined || access === undefined) return stages;
+      const denies = access === 'deny';
+      if (!denies && !seen.hasMetadataDropIn && !deniesByDefault(input, facts, seen, unit)) return stages;
+      const units = [unit, ...(rules.helpers?.(input) ?? [])];
       return stages.map((stage) =>
-        hasFile && stage.name === input.service ? decisions.reduce(withDropIn, stage) : stage,
+        stage.name === input.service
+          ? units.reduce((all, one) => withDropIn(all, one, denies), stage)
+          : stage,
       );
     },
     publish: (input, seen, facts) => {

@@ -40,6 +40,7 @@ import { donorCommand, givesCopies, recipientUnit } from './datadir/copies.ts';
 import { lacksBaseline } from './datadir/desired/adoption.ts';
 import { publishBeginning } from './datadir/desired/beginning.ts';
 import { forgetStages } from './datadir/desired/removal.ts';
+import { names } from './datadir/marker.ts';
 import { rebuild } from './datadir/rebuild.ts';
 import { copiesReport } from './datadir/report.ts';
 import { withDeclared } from './declared/index.ts';
@@ -252,6 +253,7 @@ const serverProfile: Profile<MysqlOptions, Observed> = {
   data: {
     places: ({ service, options }) => ({
       directories: [options.datadir],
+      ...(!options.adopt && { marker: `${options.datadir}/${names.marker}` }),
       links: options.datadir,
       savedTransactions: { directory: savedDirectory, prefix: `${service}-epoch-` },
     }),

@@ -2,21 +2,21 @@
 import { newestVoters } from '../../cluster/voters/listed.ts';
 import type { ProfileInput } from '../../engine/profile/profile.ts';
 import type { Facts } from '../../model/facts.ts';
-import { field } from '../../model/fields.ts';
-import { declareNote } from '../../model/note.ts';
 import { lastKnown } from '../../model/reading.ts';
-import type { DesiredStage, UnitWant, Want } from '../../model/want.ts';
+import type { DesiredStage } from '../../model/want.ts';
 import { sideStage } from '../common/desired-stage.ts';
-import { fingerprintOf } from '../common/fingerprint.ts';
-import { note } from '../common/replication/steps.ts';
-import { rootFile } from '../common/wants.ts';
+import { type Firewall, firewallRemoval, firewallWants } from '../common/firewall.ts';
 import type { Observed } from './observe.ts';
 import type { OrchestratorOptions } from './options.ts';
 import { firewallPaths, paths } from './paths.ts';
 
 const table = 'ip hostkeel_raft';
-const because = "raft's port has no login, so only Orchestrator on the members may reach it";
-const { nft, rules, unit, unitFile } = firewallPaths;
+const raft: Firewall = {
+  ...firewallPaths,
+  table,
+  description: "keeps raft's port to the members",
+  because: "raft's port has no login, so only Orchestrator on the members may reach it",
+};
 
 /**
  * For `nft -f`, which replaces the table in one transaction. The rules only reject, so they open nothing that others close.
@@ -51,22 +51,6 @@ table ${table} {
 }
 `;
 
-const unitText = `# Written by hostkeel; changes are overwritten.
-[Unit]
-Description=hostkeel: keeps raft's port to the members
-# That unit flushes all tables.
-After=nftables.service
-PartOf=nftables.service
-ReloadPropagatedFrom=nftables.service
-
-[Service]
-Type=oneshot
-RemainAfterExit=yes
-ExecStart=${nft} -f ${rules}
-ExecReload=${nft} -f ${rules}
-ExecStop=-${nft} delete table ${table}
-`;
-
 const isAddress = (text: string): boolean => /^((25[0-5]|(2[0-4]|1\d|[1-9]?)\d)\.){4}$/.test(`${text}.`);
 
 /** A member counts from its launch, before it votes. A voter counts even if the cloud no longer lists it. */
@@ -80,44 +64,6 @@ const admitted = (own: string, { members, roles }: Facts, { listed }: Observed):
     .toSorted();
 };
 
-const running: UnitWant = {
-  kind: 'unit',
-  name: unit,
-  enabled: false,
-  running: true,
-  cold: '',
-  hot: '',
-  reads: [rules, unitFile],
-  reload: 'signal',
-  restart: 'free',
-  restartBecause: 'it has no process',
-  noWayBack: true,
-  because,
-};
-
-/** The rules' file goes last, because it shows that something is left to remove. */
-const removal: readonly Want[] = [
-  { ...running, running: false, ifPresent: true, because: 'raft_firewall is off' },
-  ...[unitFile, rules].map((path): Want => ({ kind: 'absent', path, because: 'raft_firewall is off' })),
-];
-
-/** Rules that somebody keeps flushing are loaded again no more often, ms. */
-const repairMs = 60_000;
-
-export const firewallNote = declareNote(unit, "The firewall of raft's port", {
-  repaired: field.number('when its rules were last loaded again, Unix ms'),
-});
-
-const repair = (stage: string, { at, state }: Facts, loaded: UnitWant): readonly Want[] => {
-  const last = firewallNote().read(state).repaired ?? 0;
-  if (state.loaded[unit] === undefined || Math.abs(at.wall - last) < repairMs) return [loaded];
-  const why = "raft's port is open to other users, so the rules are gone";
-  return [
-    note(stage, 'repair', { notes: firewallNote().write({ repaired: at.wall }) }, why),
-    { ...loaded, again: { restart: 'free', restartBecause: loaded.restartBecause, because: why } },
-  ];
-};
-
 /** An optional stage on which nothing depends. Members without a vote have it too, because the voters admit their address. */
 export const firewallStages = (
   { service, options }: ProfileInput<OrchestratorOptions>,
@@ -126,11 +72,9 @@ export const firewallStages = (
 ): readonly DesiredStage[] => {
   const { firewall } = observed;
   const side = { service, name: `${service}/firewall`, timeoutMs: 60_000 };
-  if (firewall?.kind === 'unwanted') return [sideStage(side, removal)];
+  if (firewall?.kind === 'unwanted') return [sideStage(side, firewallRemoval(raft, 'raft_firewall is off'))];
   const own = lastKnown(facts.identity)?.value.address ?? '';
   if (firewall?.kind !== 'wanted' || !isAddress(own)) return [];
   const text = firewallRules(own, admitted(own, facts, observed), options.raft_port);
-  const files = [rootFile(rules, [text], because), rootFile(unitFile, [unitText], because)];
-  const loaded = { ...running, hot: fingerprintOf(files) };
-  return [sideStage(side, [...files, ...(firewall.isOpen ? repair(side.name, facts, loaded) : [loaded])])];
+  return [sideStage(side, firewallWants(raft, text, { stage: side.name, isOpen: firewall.isOpen }, facts))];
 };

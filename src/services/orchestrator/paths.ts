@@ -33,6 +33,5 @@ export const loadedCopy = (path: string): string => path.replace('/etc', `/run/$
 export const firewallPaths = {
   nft: '/usr/sbin/nft',
   unit: 'hostkeel-firewall.service',
-  unitFile: '/etc/systemd/system/hostkeel-firewall.service',
   rules: '/etc/hostkeel-firewall.nft',
 } as const;

@@ -61,7 +61,7 @@ it('keeps a new server from the metadata, and a described service that asks for 
   expect(await finding()).toMatchObject({ outcome: 'ok', found: 'denied to web, db' });
 }, 300_000);
 
-it('changes either way without a restart, and leaves a server of an earlier release alone', async () => {
+it('changes either way without a restart, and leaves a server alone that has run without the rule', async () => {
   const startedAt = () => sql(host(), 'SELECT pg_postmaster_start_time()');
   const before = await startedAt();
   await converge({ instance_metadata: 'allow' });

@@ -22,11 +22,8 @@ const serviceOf = (profile: string, options: JsonObject, more: Partial<Facts>) =
   return { access: service?.instanceMetadata?.(facts)?.access, stages: () => service?.desired(facts) ?? [] };
 };
 
-const formed = (defaults: number) => ({
-  roles: known(
-    by.record({ writers: [by.writerEntry(1, 'i-1', { origin: { defaults, adopted: false } })] }),
-    by.now,
-  ),
+const formed = (defaults: number, adopted = false) => ({
+  roles: known(by.record({ writers: [by.writerEntry(1, 'i-1', { origin: { defaults, adopted } })] }), by.now),
 });
 const ran = (name: string) => ({
   state: { ...emptyState, loaded: { [`hostkeel-${name}.service`]: { cold: '', hot: '', invocation: 'a' } } },
@@ -41,6 +38,8 @@ it.each<[string, string, string | undefined, JsonObject, Partial<Facts>]>([
   ['mysql', 'that is new', 'deny', {}, formed(3)],
   ['mysql', 'that is new, without TLS', 'deny', { tls: 'off' }, formed(3)],
   ['mysql', 'that is older', 'allow', {}, formed(2)],
+  ['mysql', 'that was adopted', 'allow', { adopt: true }, formed(7, true)],
+  ['mysql', 'that is new and adopted', 'deny', { adopt: true }, formed(8, true)],
   ['mysql', 'that changes over to TLS', 'deny', { tls: 'on' }, formed(2)],
   ['mysql', 'with keys in KMS', 'allow', { settings: { aws_key_management_region: 'a' } }, formed(3)],
   ['mysql', 'without its record', undefined, {}, { roles: unknown('no answer') }],
@@ -58,6 +57,15 @@ it.each<[string, string, string | undefined, JsonObject, Partial<Facts>]>([
   ['postgresql', 'on S3 by its role', 'allow', s3(), {}],
   ['postgresql', 'on S3 by a key', 'deny', s3({ secret_key: 'monitor' }), {}],
   ['postgresql', 'on S3 without its secret', undefined, s3(), { secrets: unknown('no answer') }],
+  ['postgresql', 'as a new member on S3', 'repository', { ...s3(), replication: true }, formed(8)],
+  ['postgresql', 'as an older member on S3', 'allow', { ...s3(), replication: true }, formed(7)],
+  [
+    'postgresql',
+    'with an archive of its own',
+    'allow',
+    { database: 'a', replication: true, settings: { archive_command: 'wal-g wal-push %p' } },
+    formed(8),
+  ],
   ['service', 'without the option', 'allow', { command: 'a' }, {}],
 ])('%s %s: %s', (profile, _, access, options, facts) => {
   expect(serviceOf(profile, options, facts).access).toBe(access);

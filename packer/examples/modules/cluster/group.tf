@@ -81,6 +81,7 @@ resource "aws_autoscaling_group" "this" {
   depends_on = [
     aws_iam_role_policy.host,
     aws_iam_role_policy.fleet,
+    aws_iam_role_policy.itself,
     aws_ssm_parameter.configuration,
     aws_ssm_parameter.first_configuration,
     aws_s3_object.configuration,

@@ -17,6 +17,12 @@ variable "cloudwatch" {
   description = "Whether the hosts have to reach CloudWatch."
 }
 
+variable "sts" {
+  type        = bool
+  default     = true
+  description = "Whether the hosts have to reach STS, as PostgreSQL's do for their backups."
+}
+
 variable "s3_region" {
   type        = string
   default     = null
@@ -65,7 +71,7 @@ resource "aws_route_table_association" "private" {
 # In every zone: a failover writes to SSM, also when a zone is lost. ssmmessages carries the commands of `agent fleet`.
 # monitoring is CloudWatch, which has to hear of a lost zone.
 resource "aws_vpc_endpoint" "api" {
-  for_each            = toset(concat(["autoscaling", "ec2", "secretsmanager", "ssm", "ssmmessages"], var.topic == null ? [] : ["sns"], var.cloudwatch ? ["monitoring"] : []))
+  for_each            = toset(concat(["autoscaling", "ec2", "secretsmanager", "ssm", "ssmmessages"], var.topic == null ? [] : ["sns"], var.cloudwatch ? ["monitoring"] : [], var.sts ? ["sts"] : []))
   vpc_id              = aws_vpc.this.id
   service_name        = "com.amazonaws.${data.aws_region.current.region}.${each.key}"
   vpc_endpoint_type   = "Interface"

@@ -1,17 +1,19 @@
 /** What the doctor says of the services' access to the instance metadata, on a kernel that enforces systemd's filters. */
 import { expect, it } from 'vitest';
-import { metadataProbe } from '../../../../src/cli/doctor/privileges.ts';
+import { type MetadataProbeDeps, metadataProbe } from '../../../../src/cli/doctor/privileges.ts';
 import type { BoundService } from '../../../../src/engine/profile/bind.ts';
 import type { MetadataDecision } from '../../../../src/model/instance-metadata.ts';
 import { emptyState } from '../../../../src/model/state.ts';
-import { facts } from '../../../support/builders/mysql.ts';
+import { config, facts } from '../../../support/builders/mysql.ts';
 import { FakeProcesses } from '../../../support/fakes/machine.ts';
 
-const finding = (decision: MetadataDecision, stdout = '') => {
+const finding = (given: Partial<MetadataDecision>, stdout = '', more: Partial<MetadataProbeDeps> = {}) => {
+  const decision = { user: 'postgres', others: 'allow', ...given };
   const collector = { base: async () => facts('i-1'), observe: async () => facts('i-1') };
   const service = { name: 'db', instanceMetadata: () => decision } as unknown as BoundService;
   const processes = new FakeProcesses().on('systemctl show', { stdout });
-  return metadataProbe(processes, collector, [service], emptyState).ask(new AbortController().signal);
+  const deps = { processes, collector, config: config(), credentialsFor: async () => ({}), ...more };
+  return metadataProbe(deps, [service], emptyState).ask(new AbortController().signal);
 };
 
 const both = '169.254.169.254/32 fd00:ec2::254/128';
@@ -33,5 +35,18 @@ it('names the feature for which a service has access', async () => {
   expect(await finding({ unit: 'db.service', access: 'allow', by: 'feature', feature: 'backups' })).toEqual({
     outcome: 'ok',
     found: 'allowed to db for backups',
+  });
+});
+
+it('warns of local users that a cluster allows, and of rules that are not loaded', async () => {
+  const firewall = { hasRules: false, isOpen: false, uids: { root: 0, postgres: 101 } };
+  const allowed = { unit: 'db.service', access: 'allow', by: 'option', firewall } as const;
+  expect(await finding(allowed)).toMatchObject({
+    outcome: 'warn',
+    remedy: expect.stringContaining('write host.instance_metadata: deny'),
+  });
+  expect(await finding({ ...allowed, others: 'deny' })).toMatchObject({
+    outcome: 'warn',
+    found: expect.stringContaining('not loaded'),
   });
 });
