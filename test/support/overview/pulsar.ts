@@ -17,6 +17,8 @@ export interface PulsarHost {
   readonly told?: { readonly [service: string]: JsonObject };
 }
 
+const counted = { short: 0, bytes: 0, unreachable: 0, lost: 0, topics: [], single: 0, hosts: [] };
+
 const forcedOf = (id: string, { checks = [], down, noBroker, ageMs, about, told }: PulsarHost): Forced => ({
   about: { hostname: `events-${id.slice(2)}`, checks, ...about },
   status: {
@@ -32,7 +34,7 @@ const forcedOf = (id: string, { checks = [], down, noBroker, ageMs, about, told 
         ensemble: down ? null : '1=10.0.0.1 2=10.0.0.2 3=10.0.0.3',
         ...told?.['zookeeper'],
       },
-      bookkeeper: { version: '4.17.1', ...told?.['bookkeeper'] },
+      bookkeeper: { version: '4.17.1', copies: id === 'i-1' ? counted : null, ...told?.['bookkeeper'] },
       ...(noBroker ? {} : { broker: { version: '4.0.4', ...told?.['broker'] } }),
     },
   },

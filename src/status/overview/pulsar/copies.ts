@@ -1,9 +1,8 @@
 /** Whether every ledger would keep a copy after the loss of one host, by what the bookies' agents have counted. Pure. */
 
 import { type Copies, describeWork, ledgersReport } from '../../../cluster/reports/ledgers.ts';
-import { isCheck } from '../../../cluster/reports/pulsar-checks.ts';
 import { counted } from '../../../lib/style.ts';
-import { checksOf, hasExited, isBroken, type PulsarServer } from './servers.ts';
+import { hasExited, isBroken, type PulsarServer } from './servers.ts';
 
 const reportsOf = (bookies: readonly PulsarServer[]) =>
   bookies.map(({ host, service }) => ledgersReport.fresh(host.status, service));
@@ -34,10 +33,6 @@ const shortageOf = (copies: Copies): string | undefined => {
   return single > 0 ? `${counted(single, 'ledger was', 'ledgers were')} written with one copy` : undefined;
 };
 
-/** Until an agent has counted, its checks say whether a bookie or a copy is missing. */
-const missesCopies = (bookie: PulsarServer): boolean =>
-  checksOf(bookie)?.some((one) => isCheck(one, 'copies', 'bookies') && one.outcome !== 'unknown') === true;
-
 /** Why a ledger might lose its last copy; false if none would; undefined if that is not reported yet. */
 export const riskToCopies = (bookies: readonly PulsarServer[]): string | false | undefined => {
   const reports = reportsOf(bookies);
@@ -45,13 +40,11 @@ export const riskToCopies = (bookies: readonly PulsarServer[]): string | false |
   if (reports.some(({ doubted }) => doubted.length > 0)) return "a bookie's copies are in doubt";
   const shortage = copies && shortageOf(copies);
   if (shortage !== undefined) return shortage;
-  const isUncounted = reports.every((report) => report.copies === undefined);
-  if (reports.some(({ underReplicated }) => underReplicated) || (isUncounted && bookies.some(missesCopies)))
-    return 'ledgers may lack a copy';
+  if (reports.some(({ underReplicated }) => underReplicated)) return 'ledgers may lack a copy';
   // ZooKeeper lists a dead bookie until its session expires, and so its copies are still counted.
   const working = bookies.filter((one) => one.host.status !== undefined && !hasExited(one) && !isBroken(one));
   const hosts = reports.flatMap((report) => report.copies?.hosts ?? []);
   if (hosts.some((id) => !working.some(({ host }) => host.member.id === id)))
     return 'a bookie with copies is out of order';
-  return isUncounted || copies !== undefined ? false : undefined;
+  return bookies.length === 0 || copies !== undefined ? false : undefined;
 };

@@ -40,11 +40,6 @@ it.each([
   });
 });
 
-it.each(['copies', 'bookies'])('goes by the check %s of agents that count nothing', (check) => {
-  const checks = [{ service: 'bookkeeper', check, level: 'quorum', outcome: 'degraded' }];
-  expect(pulsarOverview({ 'i-2': { checks } }).survives).toBe(false);
-});
-
 it('does not survive while a ZooKeeper server has an old list', () => {
   const server = (slot: number, third: string): PulsarHost => ({
     told: { zookeeper: { slot, ensemble: `1=a 2=b 3=${third}` } },
