@@ -1,4 +1,6 @@
 /** `npm run bed -- up --cluster --server pulsar` leaves a secure cluster, on which the commands that it prints work. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { attachBed, sweepBed } from '../../../lab/bed/index.ts';
 import { untilNoticed, untilSurvives } from '../../../lab/pulsar/waits.ts';
@@ -18,11 +20,13 @@ it(
     expect(await outputOf(authority)).toMatch(/^-----BEGIN CERTIFICATE-----/);
     expect(await outputOf(token)).toMatch(/^[\w-]+\.[\w-]+\.[\w-]+\n$/);
 
-    const { host, execInNamespace } = attachBed(name);
+    const { host, execInNamespace, directory } = attachBed(name);
     const witness = host('orders-1');
     const victim = host('orders-3');
-    const ask = `fetch('http://${witness.address}:8080/admin/v2/tenants').then(({ status }) => console.log(status))`;
-    expect(await execInNamespace([process.execPath, '-e', ask])).toMatchObject({ stdout: '401\n' });
+    const ask = `fetch('https://${witness.address}:8443/admin/v2/tenants').then(({ status }) => console.log(status))`;
+    const env = { NODE_EXTRA_CA_CERTS: join(directory, 'ca.pem') };
+    writeFileSync(env.NODE_EXTRA_CA_CERTS, await witness.run(['agent', 'authority']));
+    expect(await execInNamespace([process.execPath, '-e', ask], { env })).toMatchObject({ stdout: '401\n' });
 
     expect(await bed('fault orders-3 full')).toContain('has a full disk at /ledgers');
     await untilNoticed(witness, victim, {});

@@ -138,7 +138,7 @@ it('delivers no acknowledged message again after a roll', { timeout }, async () 
   await admin('PUT', 'persistent/shop/work/jobs/subscription/workers');
   expect(await ask(superuser, 'send', jobs, messages)).toBe(`${messages}`);
   expect(await ask(superuser, 'acknowledge-even', jobs, messages)).toBe(`${messages / 2}`);
-  // The next test needs Pulsar's own limit, which older clusters have.
+  // The next test needs Pulsar's own limit.
   configureAll(brokers, ['broker'], {
     settings: { ...settings, managedLedgerMaxUnackedRangesToPersist: 10_000 },
   });

@@ -96,7 +96,7 @@ describe('before its first start a broker waits', () => {
 
 it.each([
   ['a new cluster', true, {}, ['15000']],
-  ['an older cluster', false, {}, []],
+  ['a cluster before its change-over', false, {}, []],
   ["an operator's value", true, { metadataStoreSessionTimeoutMillis: 40_000 }, ['40000']],
 ])('sets the timeouts for a dead host and the connections per bookie: %s', (_, isNew, settings, values) => {
   const input = by.input({ settings });

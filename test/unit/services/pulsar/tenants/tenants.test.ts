@@ -155,7 +155,7 @@ describe('grants on single topics', () => {
     );
   const call = (role: string) => `DELETE persistent/shop/orders/a%20b%3F/permissions/${role}`;
 
-  it('are revoked beyond what is declared, and in an older cluster only for a role without actions', () => {
+  it('are revoked beyond what is declared, and in a cluster that keeps them only for a role without actions', () => {
     expect(revoked(stored, true)).toEqual([call('former'), call('reader')]);
     expect(revoked(stored, false)).toEqual([call('former')]);
   });
