@@ -3,7 +3,6 @@
 import { hasSafeDefaults } from '../../cluster/record/change-over.ts';
 import { newestVoters } from '../../cluster/voters/listed.ts';
 import { type DatabaseFacts, databaseFactsOf } from '../../model/formed.ts';
-import { type DatabaseDefault, hasDefault } from '../../model/generations.ts';
 import type { Origin, RoleRecord } from '../../model/roles.ts';
 
 export type Durability = 'lossless' | 'semi-sync' | 'async';
@@ -15,19 +14,6 @@ export type DurabilityOption = Durability | 'default' | undefined;
 export const originOf = (record: RoleRecord | undefined): Origin | undefined => {
   const [first] = record?.opened ?? [];
   return record?.writers.findLast(({ epoch }) => first === undefined || epoch === first.epoch)?.origin;
-};
-
-export const clusterHasDefault = (record: RoleRecord | undefined, name: DatabaseDefault): boolean =>
-  hasDefault(name, originOf(record)?.defaults);
-
-/**
- * Whether the cluster gets TLS and its hardening without an option. An adopted server does not: its clients may rely on the
- * certificate that it has. `bringsData`: the cluster is to adopt or restore data, whose origin only the first claim tells.
- */
-export const isSecureByDefault = (record: RoleRecord, bringsData = false): boolean => {
-  if (record.writers.length === 0) return !bringsData;
-  const origin = originOf(record);
-  return origin !== undefined && hasDefault('tls', origin.defaults) && !origin.adopted;
 };
 
 export const factsOf = (record: RoleRecord | undefined): DatabaseFacts =>

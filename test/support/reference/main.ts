@@ -4,7 +4,6 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { top } from '../architecture/graph.ts';
 import { commandsPage } from './commands.ts';
-import { defaultsPage } from './defaults.ts';
 import { keysPage } from './keys.ts';
 import { checksPage, metricsPage } from './monitoring.ts';
 import { reportsPage } from './reports.ts';
@@ -12,7 +11,6 @@ import { reportsPage } from './reports.ts';
 export const referencePages = Object.entries({
   'docs/reference/commands.md': commandsPage,
   'docs/reference/keys.md': keysPage,
-  'docs/reference/defaults.md': defaultsPage,
   'docs/reference/checks.md': checksPage,
   'docs/reference/metrics.md': metricsPage,
   'docs/reference/reports.md': reportsPage,

@@ -131,7 +131,7 @@ describe('the marker', () => {
       expect(admitted(origin, '3-1-5')).toEqual(by.marker());
   });
 
-  it('has statistics from the generation on that brought them', () =>
+  it('has statistics only if its cluster formed with them', () =>
     expect([6, 7].map((defaults) => admitted({ defaults, adopted: false }).statistics)).toEqual([
       undefined,
       true,
