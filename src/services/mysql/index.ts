@@ -70,7 +70,7 @@ import { drill } from './replication/drill.ts';
 import { gtidsOf, reportOf } from './replication/durability.ts';
 import { publishElection } from './replication/election.ts';
 import { findErrant } from './replication/errant.ts';
-import { isByAgents, isLeftToAgents } from './replication/failover-option.ts';
+import { changesVoters, isByAgents, isLeftToAgents } from './replication/failover-option.ts';
 import { flowControl } from './replication/flow-control.ts';
 import { guarded } from './replication/guarded.ts';
 import { publishPassive } from './replication/passive.ts';
@@ -188,7 +188,7 @@ const serverProfile: Profile<MysqlOptions, Observed> = {
       ...serverInSyncStages(input, facts, observed),
       ...errantStages(input, facts, observed),
       ...rollbackStages(input, facts, observed),
-      ...(isByAgents(input, lastKnown(facts.roles)?.value) ? coordinatorStages(input, facts) : []),
+      ...(changesVoters(input, facts) ? coordinatorStages(input, facts) : []),
       ...unblockStages(input, observed),
       ...takeoverStages(input, observed),
       ...holdStages(input, facts, observed),

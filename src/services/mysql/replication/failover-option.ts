@@ -1,9 +1,12 @@
 /** Who replaces a lost primary: what the option `failover` says, or else the cluster's default. Pure. */
+import { areAllUpgraded } from '../../../cluster/members/upgraded.ts';
 import { hasSafeDefaults } from '../../../cluster/record/change-over.ts';
 import { lastActivated } from '../../../cluster/record/epochs.ts';
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import { wantedDurability } from '../../../failover/lossless/origin.ts';
 import type { Elects } from '../../../model/election.ts';
+import type { Facts } from '../../../model/facts.ts';
+import { lastKnown } from '../../../model/reading.ts';
 import type { RoleRecord } from '../../../model/roles.ts';
 import { hasOrchestrator, type MysqlOptions } from '../options.ts';
 
@@ -25,6 +28,10 @@ export const isByAgents = (input: Input, record: RoleRecord | undefined): boolea
   input.options.failover === 'agents' ||
   input.options.source !== undefined ||
   isAgentsByDefault(input, record);
+
+/** Whether the primary's agent replaces lost voters. It does before a change-over too, which waits until no voter is missing. */
+export const changesVoters = (input: Input, facts: Pick<Facts, 'roles' | 'peers'>): boolean =>
+  isByAgents(input, lastKnown(facts.roles)?.value) || (isLeftToAgents(input) && areAllUpgraded(facts));
 
 /**
  * When the agents elect a primary; undefined if never. With fast fencing, Orchestrator promotes successors that an election
