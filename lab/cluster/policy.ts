@@ -20,6 +20,10 @@ const allow = async (
 export const allowOwn = (aws: Aws, hosts: readonly Host[], groups?: readonly string[]): Promise<void> =>
   allow(aws, hosts, (file) => [policyOf(file, { groups })]);
 
+/** What `agent iam-policy --doctor` prints, with which the hosts may also read their group's image. */
+export const allowReviews = (aws: Aws, hosts: readonly Host[]): Promise<void> =>
+  allow(aws, hosts, (file) => [policyOf(file, { reviews: true })]);
+
 /** Gives the hosts an operator's rights for that command. `allowOwn` takes them back. */
 export const allowOperator = (aws: Aws, hosts: readonly Host[], command: 'keys' | 'compact'): Promise<void> =>
   allow(aws, hosts, (file) => [policyOf(file, {}), operatorPolicyOf(command, file, {})]);

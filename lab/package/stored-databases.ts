@@ -1,8 +1,16 @@
 /** How the stored clusters of the databases are made. */
-import { type Image, withPackage } from '../bed/index.ts';
-import { agentYaml, hurried, layCluster, postgresqlYaml } from '../cluster/cluster.ts';
+import { type Host, type Image, withPackage } from '../bed/index.ts';
+import {
+  agentYaml,
+  type Cluster,
+  type ClusterOptions,
+  hurried,
+  layCluster,
+  postgresqlYaml,
+} from '../cluster/cluster.ts';
 import { postgresql15Packages } from '../cluster/images.ts';
 import { untilAnswered, untilConverged } from '../cluster/look.ts';
+import { layNewcomer } from '../cluster/replace.ts';
 import { sharedDisk } from '../cluster/shared-disk.ts';
 import { primaryHostOf, untilStreamed, write } from '../cluster/standing.ts';
 import { releasedDeb, releasedImage } from './released.ts';
@@ -10,23 +18,46 @@ import type { Recipe } from './stored.ts';
 
 export type Database = 'mariadb' | 'mysql' | 'postgresql';
 
-const backups = '/srv/backups';
+export interface DatabaseCluster extends Cluster {
+  readonly yaml: string;
+  /** A blank host like the others, which is off and not in the group yet. */
+  layNewcomer(number: number): Promise<Host>;
+}
+
+export const backups = '/srv/backups';
 const backup = `      backup: { target: ${backups} }\n`;
 const withBackups = agentYaml.replace('profile: mysql\n', `$&    options:\n${backup}`);
 
 /** MySQL's has neither Orchestrator nor the option `failover`. */
-const yamls = {
-  mariadb: withBackups,
-  mysql: withBackups.replace(/^ {2}orchestrator:\n( {4}.*\n)+/m, ''),
-  postgresql: postgresqlYaml + backup,
+export const storedYamls = {
+  mariadb: hurried(withBackups, 'cycle: 6s'),
+  mysql: hurried(withBackups.replace(/^ {2}orchestrator:\n( {4}.*\n)+/m, ''), 'cycle: 6s'),
+  postgresql: hurried(postgresqlYaml + backup, 'cycle: 6s'),
 };
 
-const imageOf = async (commit: string, server: Database): Promise<Image> =>
+export const storedImage = async (commit: string, server: Database): Promise<Image> =>
   server === 'postgresql'
     ? withPackage(await postgresql15Packages(), await releasedDeb(commit))
     : releasedImage(commit, server);
 
-export const storedDatabase = (server: Database): Recipe => ({
+/** Hosts that are off, and share a disk for backups. */
+export const layDatabase = async (options: ClusterOptions & { yaml: string }): Promise<DatabaseCluster> => {
+  const cluster = await layCluster(options);
+  const disk = sharedDisk(backups);
+  for (const host of cluster.hosts) await disk.mountOn(host, cluster.aws);
+  return {
+    ...cluster,
+    yaml: options.yaml,
+    layNewcomer: async (number) => {
+      const host = await layNewcomer(cluster, number, options.yaml);
+      await disk.mountOn(host, cluster.aws);
+      return host;
+    },
+    down: () => disk.remove().finally(cluster.down),
+  };
+};
+
+export const storedDatabase = (server: Database): Recipe<DatabaseCluster> => ({
   paths: [
     'var/lib/mysql etc/mysql/hostkeel* etc/mysql/mariadb.conf.d/zz-hostkeel.cnf',
     'etc/systemd/system/mariadb.service.d etc/systemd/system/mysql.service*',
@@ -34,18 +65,14 @@ export const storedDatabase = (server: Database): Recipe => ({
   ].join(' '),
   shared: backups,
 
-  lay: async (commit, world) => {
-    const cluster = await layCluster({
-      name: `stored-${server}`,
+  lay: async (commit, world) =>
+    layDatabase({
+      name: `${server}-${commit}`,
       server,
-      image: await imageOf(commit, server),
-      yaml: hurried(yamls[server], 'cycle: 6s'),
+      image: await storedImage(commit, server),
+      yaml: storedYamls[server],
       ...(world && { world }),
-    });
-    const disk = sharedDisk(backups);
-    for (const host of cluster.hosts) await disk.mountOn(host, cluster.aws);
-    return { ...cluster, down: () => disk.remove().finally(cluster.down) };
-  },
+    }),
 
   /** Order 1 is in the backup, 2 in the archived logs, and 3 was written after a switchover, where the cluster can make one. */
   play: async ({ bed, hosts }) => {

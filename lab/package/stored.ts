@@ -8,12 +8,12 @@ import { ensurePackages } from '../apt.ts';
 import { top } from '../bed/paths.ts';
 import { must } from '../bed/run.ts';
 import { type Cluster, worldOf } from '../cluster/cluster.ts';
-import { storedDatabase } from './stored-databases.ts';
+import { type Database, type DatabaseCluster, storedDatabase } from './stored-databases.ts';
 import { storedPulsar } from './stored-pulsar.ts';
 
-export interface Recipe {
+export interface Recipe<Laid extends Cluster = Cluster> {
   /** Blank hosts with that release's package, which are off. `world`: of a stored cluster. */
-  lay(commit: string, world?: string): Promise<Cluster>;
+  lay(commit: string, world?: string): Promise<Laid>;
   /** Forms the cluster, and gives it its data. */
   play(cluster: Cluster): Promise<void>;
   /** Patterns of what is stored of each host. The agents write all else again from these. */
@@ -22,13 +22,14 @@ export interface Recipe {
   readonly shared?: string;
 }
 
-const recipes = {
+type Laid = Record<Database, DatabaseCluster> & Record<'pulsar', Cluster>;
+
+const recipes: { readonly [Server in keyof Laid]: Recipe<Laid[Server]> } = {
   mariadb: storedDatabase('mariadb'),
   mysql: storedDatabase('mysql'),
   postgresql: storedDatabase('postgresql'),
   pulsar: storedPulsar,
 };
-type Server = keyof typeof recipes;
 
 const fileOf = (commit: string, server: string, suffix: string): string =>
   join(top, 'test/fixtures/clusters', `${commit}-${server}.${suffix}`);
@@ -36,7 +37,10 @@ const fileOf = (commit: string, server: string, suffix: string): string =>
 const slow = { timeoutMs: 600_000 };
 
 /** The cluster as it was when it was shut down. Its hosts are off. */
-export const storedCluster = async (commit: string, server: Server): Promise<Cluster> => {
+export const storedCluster = async <Server extends keyof Laid>(
+  commit: string,
+  server: Server,
+): Promise<Laid[Server]> => {
   await ensurePackages(['zstd']);
   const cluster = await recipes[server].lay(commit, readFileSync(fileOf(commit, server, 'json'), 'utf8'));
   // The host's own tar, so that files get their owners by name.

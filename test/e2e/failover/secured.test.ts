@@ -1,6 +1,4 @@
-/** A cluster that release 0.2.0 formed is upgraded and secured, under one load. Each test builds on the one before. */
-import { copyFileSync } from 'node:fs';
-import { join } from 'node:path';
+/** A cluster without TLS is secured, and its keys are replaced, under one load. Each test builds on the one before. */
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
 import type { Host } from '../../../lab/bed/index.ts';
 import { accounts, password } from '../../../lab/client/ledger.ts';
@@ -11,24 +9,26 @@ import { agentYaml, type Cluster, formedCluster, hurried } from '../../../lab/cl
 import { agent, sql, untilAnswered, untilConverged } from '../../../lab/cluster/look.ts';
 import { topEpoch } from '../../../lab/cluster/record.ts';
 import { primaryHostOf, replicationOf, untilStreamed } from '../../../lab/cluster/standing.ts';
-import { presentDeb } from '../../../lab/package/packages.ts';
-import { releasedImage } from '../../../lab/package/released.ts';
 import { agentKeys, authorityOf, handOutAuthority, untilCluster } from '../../support/failover/operator.ts';
 import { shownOf } from '../../support/failover/restart.ts';
 
-const yaml = hurried(agentYaml, 'restart_interval: 2s', 'discovery: 5s', 'cycle: 10s');
+const yamlWith = (mode: string): string =>
+  hurried(
+    agentYaml.replace('profile: mysql\n', `$&    options: { tls: ${mode} }\n`),
+    'restart_interval: 2s',
+    'discovery: 5s',
+    'cycle: 10s',
+  );
 const slow = 900_000;
 
 let cluster: Cluster;
 let load: Load;
-let deb: string;
 let epoch: number;
 let judged = 0;
 const switchovers: { readonly from: number; readonly to: number }[] = [];
 
 beforeAll(async () => {
-  deb = await presentDeb();
-  cluster = await formedCluster({ name: 'secured', yaml, image: await releasedImage('713d610') });
+  cluster = await formedCluster({ name: 'secured', yaml: yamlWith('off') });
   await untilConverged(cluster.hosts, 300_000);
   load = await startLoad(cluster, { idle: false, clients: 2, authority: authorityOf(cluster) });
   ({ epoch } = await topEpoch(cluster.aws));
@@ -70,8 +70,7 @@ const withoutRestart = async (change: () => Promise<void>): Promise<void> => {
 
 const configure = async (mode: string): Promise<void> => {
   for (const host of cluster.hosts) {
-    const text = yaml.replace('profile: mysql\n', `profile: mysql\n    options: { tls: ${mode} }\n`);
-    await host.writeFile('/etc/hostkeel/agent.yaml', text);
+    await host.writeFile('/etc/hostkeel/agent.yaml', yamlWith(mode));
     await host.run(['systemctl', 'reload', 'hostkeel']);
   }
 };
@@ -93,27 +92,6 @@ const untilVerified = async () =>
       await replicationOf(host),
     ),
   );
-
-it(
-  'the agents are upgraded: a replica, the primary, the other replica',
-  () =>
-    withoutRestart(async () => {
-      for (const host of (await replicas()).toSpliced(1, 0, load.writer)) {
-        expect((await agent(host, 'version')).stdout).toContain('713d610');
-        const old = await shownOf(host, 'hostkeel', 'MainPID');
-        copyFileSync(deb, join(host.root, 'root/agent.deb'));
-        await host.run(['dpkg', '--force-unsafe-io', '--install', '/root/agent.deb'], { timeoutMs: 300_000 });
-        await untilCluster(
-          cluster,
-          'the agent has restarted',
-          async () => (await shownOf(host, 'hostkeel', 'MainPID')) !== old,
-        );
-        await untilHealthy();
-        expect(await sql(host, 'SELECT @@have_ssl')).not.toBe('YES');
-      }
-    }),
-  slow,
-);
 
 it(
   'tls: on takes one switchover',
