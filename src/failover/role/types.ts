@@ -102,7 +102,7 @@ export interface OwnDurability {
   readonly inSync?: InSyncReport;
   /** For how many replicas this server can make a commit wait, if for more than one. */
   readonly mostAcks?: number;
-  /** The origin of a cluster that begins with this server's data. Absent for data of an older cluster. */
+  /** The origin of a cluster that begins with this server's data. Absent if the data comes from a cluster that has none. */
   readonly origin?: Origin;
   /** This instance's epochs that are noted as over. */
   readonly released: readonly number[];

@@ -183,7 +183,7 @@ export interface ServerState {
   readonly lacksSemiSync?: true;
   /** Absent without that plugin, and in a brief reading. */
   readonly semiSync?: SemiSyncState;
-  /** The row of hostkeel.origin. Data of a cluster that a release up to 0.2.0 formed has none. */
+  /** The row of hostkeel.origin. The data of a cluster without an origin has none. */
   readonly origin?: Origin;
   /** The row of hostkeel.clone. */
   readonly clone?: CloneRecord;

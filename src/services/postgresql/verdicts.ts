@@ -67,7 +67,7 @@ const tlsVerdicts = ({ options }: Input, wall: number, { tls, login }: Observed)
   const say = defineCheck('tls', 'self', 'clients can verify the server', 'that they do');
   if (tls === undefined)
     return options.tls === undefined && manualTls(options).length === 0
-      ? [say('pass', 'off', 'the data is from an earlier release; the option tls: on needs no restart')]
+      ? [say('pass', 'off', 'the server was set up without it; the option tls: on needs no restart')]
       : [];
   const isRequired = tlsSettingsOf(options.tls).mode === 'require';
   const problem = tls.problem && `${tls.problem.because}: ${tls.problem.remedy}`;

@@ -341,7 +341,6 @@ const ofVerdict = (view: HostView, verdict: Verdict): readonly Condition[] => {
   if (isCheck({ check }, 'copies')) return [lostLedgers(verdict)];
   if (check === 'durability') {
     const { durability, members, outcome: health } = view.overview;
-    // In a cluster of an earlier release, the check passes after a fallback.
     const hasFallen =
       members.length > 1 && durability?.wanted === 'semi-sync' && durability.inForce === 'async';
     const holds = ifKnown(outcome !== 'pass' || hasFallen);

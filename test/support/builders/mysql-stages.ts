@@ -125,6 +125,15 @@ export const living = (self: string, more: Partial<Facts> = {}, executed = '0-1-
     ...more,
   });
 
+const semiSync = { wanted: 'semi-sync', commits: 'async', capable: true, acknowledges: true, stalled: false };
+
+/** The facts of the primary i-1, whose replicas have `durability: semi-sync`. */
+export const besideSemiSync = (more: Partial<Facts> = {}): Facts => {
+  const report = { executed: '0-1-9', blank: false, durability: semiSync };
+  const peers = ['i-2', 'i-3'].map((id) => by.peer(id, { acknowledged: 1, voters: 1 }, report));
+  return living('i-1', { peers, ...more });
+};
+
 export const replicating = (more: Partial<ReplicationState> = {}): ReplicationState => ({
   host: '10.0.0.1',
   port: 3306,

@@ -22,7 +22,7 @@ export const verdictOf = async (host: LabHost, check: string): Promise<Verdict> 
 export const remedyIn = ({ because }: Verdict): readonly string[] =>
   (/: ((?:ALTER|REVOKE) .*)$/.exec(because)?.[1] ?? 'no remedy').split('; ');
 
-/** Rewrites how the cluster was formed. Undefined: by a release up to 0.2.0. */
+/** Rewrites how the cluster was formed. Undefined: without an origin. */
 export const makeNew = ({ world }: Lab, origin: Origin | undefined): void => {
   const { writers } = decodeRecord([...world.store].map(([key, value]) => ({ key, value })));
   for (const { origin: _, ...entry } of writers) {

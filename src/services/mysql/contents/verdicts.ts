@@ -87,7 +87,7 @@ const eventsVerdict = ({ events, scheduler }: Contents, isPrimary: boolean, weig
   return say('pass', found, `${consequence}, unless settings has event_scheduler: "ON"`);
 };
 
-/** A finding counts once, on the primary, where it is fixed. In a cluster of an earlier release it changes no exit code. */
+/** A finding counts once, on the primary, where it is fixed. */
 export const contentVerdicts = (
   { contents = {}, server }: Observed,
   role: RecordedRole,

@@ -41,7 +41,7 @@ describe('the first epoch', () => {
     ['fencing is fast', { input: { fencing: 'fast' } }, {}],
     ['adopted data has clients', { local: { adopted: true } }, {}],
     ['the server lacks the plugins', { own: report({ capable: false }) }, {}],
-    ["a voter's agent is of an older release", { peers: [told('i-2', '', undefined)] }, {}],
+    ['a voter does not report that it can acknowledge', { peers: [told('i-2', '', undefined)] }, {}],
   ])('is async if %s', (_, given, own) => {
     expect(terms(given, own)).toBeUndefined();
   });

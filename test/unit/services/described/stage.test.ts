@@ -282,7 +282,7 @@ describe('tasks', () => {
     }
   });
 
-  it('of SQL leave it to the database whether an earlier release has ignored a subfolder', async () => {
+  it('of SQL leave it to the database whether a subfolder is ignored', async () => {
     const host = withSql();
     host.files.put('/sql/more/2.sql', 'a');
     await host.settle();

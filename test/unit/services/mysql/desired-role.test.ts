@@ -6,6 +6,7 @@ import { known } from '../../../../src/model/reading.ts';
 import type { Observed } from '../../../../src/services/mysql/observed.ts';
 import * as by from '../../../support/builders/mysql.ts';
 import {
+  besideSemiSync,
   living,
   replicating,
   stagesOf,
@@ -63,7 +64,7 @@ describe('the stage of a role', () => {
   });
 
   it('waits for a replica from the first write on, where durability says so', () => {
-    const [, stage] = stagesOf(living('i-1'), by.observed(), { durability: 'semi-sync' });
+    const [, stage] = stagesOf(besideSemiSync(), by.observed(), { durability: 'semi-sync' });
     const runs = stage.wants.flatMap((w) =>
       w.kind === 'do' && w.step.kind === 'sql.run' ? w.step.statements : [],
     );

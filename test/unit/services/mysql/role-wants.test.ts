@@ -4,6 +4,7 @@ import { known, unknown } from '../../../../src/model/reading.ts';
 import * as by from '../../../support/builders/mysql.ts';
 import {
   becauseOf,
+  besideSemiSync,
   living,
   refusalOf,
   replicating,
@@ -157,13 +158,13 @@ describe('semi-synchronous replication', () => {
     by.observed('i-1', { server: by.server('i-1', { readOnly: false, ...more }) });
 
   it('is switched on before the first write', () => {
-    const list = wants(living('i-1'), by.observed(), semi);
+    const list = wants(besideSemiSync(), by.observed(), semi);
     expect(told(list).slice(1, 3)).toEqual(['mysql/role/sql.run/semi-sync', 'mysql/role/sql.run/open']);
     expect(statementsOf(list, 'semi-sync')).toEqual(switchedOn);
   });
 
   it('that somebody switched off on the primary is switched on again', () => {
-    const list = wants(living('i-1', { state: notedAs('open') }), server({ semiSyncSource: false }), semi);
+    const list = wants(besideSemiSync({ state: notedAs('open') }), server({ semiSyncSource: false }), semi);
     expect(statementsOf(list, 'semi-sync')).toEqual(switchedOn);
     expect(becauseOf(list, 'semi-sync')).toBe('durability: semi-sync, on the primary');
   });

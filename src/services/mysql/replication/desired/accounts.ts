@@ -42,7 +42,7 @@ const tables: readonly Text[] = [
   ],
 ];
 
-/** Writes the record's origin into the data, which takes it into every backup. Empty once it is there, and for older clusters. */
+/** Writes the record's origin into the data, which takes it into every backup. Empty once it is there, and without one. */
 export const originStatements = (server: ServerState, origin: Origin | undefined): readonly Text[] =>
   origin === undefined || server.origin !== undefined
     ? []

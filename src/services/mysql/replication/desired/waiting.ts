@@ -11,13 +11,12 @@ import { disconnectWant } from './fence.ts';
 
 /**
  * `semi-sync` begins only once a replica acknowledges, or all commits would stall until its time-out. At an activation the
- * replicas are not connected yet, so their option counts. Older agents report neither.
+ * replicas are not connected yet, so their option counts.
  */
 const hasReplica = ({ input, facts, present }: RoleContext): boolean =>
   facts.peers.some((peer) => {
-    const { durability, executed, passive } = serverReport.anyAge(peer?.status, input.service);
-    if (passive !== undefined) return false;
-    if (durability === undefined) return executed !== undefined;
+    const { durability, passive } = serverReport.anyAge(peer?.status, input.service);
+    if (passive !== undefined || durability === undefined) return false;
     return present.server.readOnly
       ? durability.capable && durability.wanted === 'semi-sync'
       : durability.acknowledges;

@@ -133,7 +133,7 @@ describe('a person decides', () => {
         state: { notes: { ...saved, 'mysql.fenced': { incarnation: 'inc-1', epoch: 1, gtids: '0-2-11' } } },
       }),
     ],
-    ['an earlier release opened the successor', withRecord({ opened: [opened(1), opened(2)] })],
+    ['the successor was opened without a handover', withRecord({ opened: [opened(1), opened(2)] })],
     [
       'a later primary gave something up',
       withRecord({
