@@ -19,7 +19,7 @@ import { memberTlsMode } from '../../services/postgresql/desired-tls.ts';
 import { usableLogin } from '../../services/postgresql/login.ts';
 import { type Input, optionsSchema } from '../../services/postgresql/options.ts';
 import { placesOf, socketOf } from '../../services/postgresql/places.ts';
-import { passwordFileOf } from '../../services/postgresql/source/desired.ts';
+import { authoritiesFileOf, passwordFileOf } from '../../services/postgresql/source/desired.ts';
 import { movePrefix } from '../../services/postgresql/source/names.ts';
 import { trustOf, unverifiedRemedy } from '../../services/postgresql/source/trust.ts';
 import { standingOf } from './follow.ts';
@@ -119,8 +119,8 @@ export const openMove = async ({ paths, env, signal }: BackupOptions): Promise<O
     const isLinked = !['unrelated', 'detached'].includes(await standingOf(shared.id, session));
     await (isLinked
       ? writePasswordFile(passwordFile, credential, shared.account)
-      : rm(passwordFile, { force: true }));
-    if (trust && source.authority === undefined) await keepAuthorities(trust, shared.account);
+      : Promise.all([passwordFile, authoritiesFileOf(input)].map((path) => rm(path, { force: true }))));
+    if (isLinked && trust && source.authority === undefined) await keepAuthorities(trust, shared.account);
     const to = (host: string): Move => ({
       ...shared,
       source: sideAt(host, credential),

@@ -17,6 +17,9 @@ export const followUnitOf = ({ service }: Input): string => `hostkeel-${service}
 export const passwordFileOf = (input: Input): string =>
   `${placesOf(input).socket}/hostkeel-${input.service}.source`;
 
+/** The authorities by which the source is verified, unless an option names a file. */
+export const authoritiesFileOf = (input: Input): string => `${passwordFileOf(input)}.pem`;
+
 export const sourceStage = (input: Input, isPrimary: boolean): DesiredStage => {
   const { service, options } = input;
   const unit = followUnitOf(input);
@@ -50,6 +53,7 @@ export const sourceStage = (input: Input, isPrimary: boolean): DesiredStage => {
               because,
             },
           },
+          { kind: 'absent', path: authoritiesFileOf(input), because },
           { kind: 'absent', path: statusPath, because },
           { kind: 'absent', path: file.path, because },
         ];
