@@ -1,10 +1,6 @@
 /** Compares a standby's tables, accounts and variables with those of its source, while the source takes writes. Neither side is written to. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import {
-  checksumsOf,
-  definitionDifferences,
-  valueDifference,
-} from '../../backup/mysql/table/compare.ts';
+import { checksumsOf, definitionDifferences, valueDifference } from '../../backup/mysql/table/compare.ts';
 import { columnsOf, readingStart, sqlName } from '../../backup/mysql/table/definition.ts';
 import { counterOf, definitionOf } from '../../backup/mysql/table/exact-definition.ts';
 import { withSession } from '../../host/sql/mysql2.ts';

@@ -31,11 +31,7 @@ const pairOf = (sides: Sides, source: Pair['source']): Pair => ({
   signal: sides.ctx.signal,
 });
 
-const judged = (
-  found: Comparison,
-  { accepts }: CutoverOptions,
-  { source }: Sides,
-): Comparison => ({
+const judged = (found: Comparison, { accepts }: CutoverOptions, { source }: Sides): Comparison => ({
   ...found,
   ...sortDifferences(found.differences, [...accepts, ...(source.accept ?? [])]),
 });
