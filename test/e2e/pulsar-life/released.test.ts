@@ -19,7 +19,6 @@ import { openOn } from '../../support/pulsar/strangers.ts';
 
 const commit = '2edc340f';
 const patienceMs = 600_000;
-const all = ['zookeeper', 'bookie', 'admin port'];
 
 let pulsar: PulsarBed;
 let deb: string;
@@ -75,7 +74,7 @@ afterAll(() => pulsar?.cluster.down(), 120_000);
 step('the stored cluster starts, and admits anybody', async () => {
   await pulsar.cluster.bed.bootAll('started');
   await untilAtRest(hosts());
-  expect(await open(host(1))).toEqual(all);
+  expect(await open(host(1))).toEqual(['zookeeper', 'bookie', 'admin port']);
   await createPlainly(host(1), namespace);
   traffic = await startTraffic(pulsar, { name: 'kept', everyMs: 1_000, quick: true });
 });
@@ -108,8 +107,8 @@ step('nothing changes while the cluster is paused, although the last agent is up
     })
     .toContain('That waits: the cluster or one of its hosts is paused');
   for (const _ of [1, 2]) await untilChecked(host(1), {});
+  // No stranger knocks here: the agents would take it for a plain client, and leave the servers open.
   expect(await restartsOf(hosts(), began)).toEqual([]);
-  expect(await open(host(1))).toEqual(all);
 });
 
 step('ZooKeeper and the bookies close one at a time, and the brokers stay open', async () => {

@@ -69,8 +69,11 @@ export const objectionTo = (
     : own.tlsObstacle;
 };
 
+/** `agent resume --cluster` waits for a cycle, which a restart would prolong beyond that command's patience. ms. */
+const afterPauseMs = 30_000;
+
 export const isPaused = ({ roles, state, peers, at }: BaseFacts): boolean =>
-  clusterPause(roles, at) !== undefined ||
+  clusterPause(roles, { ...at, wall: at.wall - afterPauseMs }) !== undefined ||
   pauseInForce(state.pause, at) !== undefined ||
   peers.some(({ status }) => status?.paused);
 

@@ -97,6 +97,14 @@ it.each([
   expect(said(given)).toMatch(new RegExp(`will change over.*That waits: .*${why}`));
 });
 
+it('does not begin in the cycle for which agent resume waits', () => {
+  const endedAgo = (ms: number) => {
+    const until = new Date(facts().at.wall - ms).toISOString();
+    return recorded({ ...cluster(), roles: recordOf(open, { pauses: [{ ...pauses[0], until }] }) });
+  };
+  expect([endedAgo(5_000), endedAgo(60_000)]).toEqual([[], ['settings', 'servers']]);
+});
+
 it('closes nothing that outsiders use, or that other groups may', () => {
   const used = cluster(open, {}, { outsiders: ['10.9.9.9'] });
   expect(recorded(used)).toEqual(['settings']);
