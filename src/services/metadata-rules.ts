@@ -54,9 +54,12 @@ const mysqlFormedAs = ({ config }: ProfileInput<unknown>, facts: Facts): Metadat
   return formedAs(facts, options?.adopt === true || (options?.clone ?? options?.backup?.begin) !== undefined);
 };
 
-/** Only the first claim tells whether a single server brings its data, and with it what it allows. */
-const postgresqlFormedAs = ({ options }: ProfileInput<PostgresqlOptions>, facts: Facts) =>
-  options.replication === true ? formedAs(facts, true) : undefined;
+/** A server that has run before the first claim may be a single one that brings its data. */
+const postgresqlUsersHaveRole = ({ service, options }: ProfileInput<PostgresqlOptions>, facts: Facts) => {
+  if (options.replication !== true) return true;
+  const hasRun = facts.state.loaded[unitNameOf(service)] !== undefined;
+  return formedAs(facts, hasRun || (options.clone ?? options.backup?.begin) !== undefined)?.usersHaveRole;
+};
 
 const archivesByRole = ({ options }: ProfileInput<PostgresqlOptions>, { secrets }: Facts): boolean => {
   const credentials = lastKnown(secrets)?.value.credentials;
@@ -110,15 +113,15 @@ export const router: MetadataRules<unknown, object> = {
 export const postgresql: MetadataRules<PostgresqlOptions, object> = {
   unit: ({ service }) => unitNameOf(service),
   user: () => account,
-  usersHaveRole: (input, facts) =>
-    input.options.replication !== true || postgresqlFormedAs(input, facts)?.usersHaveRole,
+  usersHaveRole: postgresqlUsersHaveRole,
   hasRepository: (input, facts) => input.options.replication === true && archivesByRole(input, facts),
   helpers: (input) => [memberPlacesOf(input).fillUnit],
   denies: (input, facts, isNew) =>
     backupKeys(input.options.backup).length > 0 && lastKnown(facts.secrets) === undefined
       ? undefined
       : isNew ||
-        postgresqlFormedAs(input, facts)?.postgresqlHasRole === false ||
+        // A denial stays on the host, so it waits for the first claim.
+        (input.options.replication === true && formedAs(facts, true)?.postgresqlHasRole === false) ||
         asksForTls(input.config.services[input.service]?.options['tls']),
   // A single server may run without a daemon, so nobody would renew narrower credentials.
   feature: (input, facts) =>

@@ -13,9 +13,9 @@ const connects = async (from: Host, to: Host, port: number, as = 'root'): Promis
   return (await from.exec(argv)).code === 0;
 };
 
-/** Without the table that guards raft's port. */
+/** Without the agent's lasting tables. */
 const tablesOn = async (host: Host): Promise<string> =>
-  (await host.run(['nft', 'list', 'tables'])).replace(/table ip hostkeel_raft\n?/, '');
+  (await host.run(['nft', 'list', 'tables'])).replace(/table \w+ hostkeel_(raft|metadata)\n?/g, '');
 
 const untilCut = (host: Host): Promise<void> =>
   until(

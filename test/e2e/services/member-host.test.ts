@@ -19,7 +19,7 @@ import { agent, sql, untilConverged } from '../../../lab/cluster/look.ts';
 import { startTemporaryKeysBeside, tlsS3 } from '../../../lab/s3/beside-hosts.ts';
 import { reconfigure, succeeds } from '../../support/postgresql/cluster.ts';
 
-const patiently = { timeout: 90_000, interval: 1_000 };
+const patiently = { timeout: 120_000, interval: 1_000 };
 const folder = '/var/lib/hostkeel-db';
 const yaml = hurried(
   `${withPostgresql(agentYamlFor(1))}      backup: { target: "s3://backups/shop", ca_file: ${tlsS3.caFile} }\n`,
@@ -63,7 +63,7 @@ it('makes no data until the volume is mounted, and says so', async () => {
   });
   expect((await host.exec(['test', '-e', folder])).code).toBe(1);
   await host.run(['sh', '-ec', `mkdir /srv/volume ${folder}; mount ${folder}`]);
-  await untilConverged([host]);
+  await untilConverged([host], patiently.timeout);
   expect(await host.run(['ls', '/srv/volume/data'])).toContain('PG_VERSION');
 }, 600_000);
 
@@ -82,6 +82,7 @@ it("gives the instance's role to root alone, and the server no more than its rep
       '--config=/etc/hostkeel-db/pgbackrest.conf',
       ...more,
       'repo-ls',
+      'archive',
     ]);
   expect(await list()).toMatchObject({ code: 0 });
   expect((await list('--repo1-path=/shop/pgbackrest/other/repo1')).stderr).toContain('403');

@@ -25,6 +25,7 @@ const serviceOf = (profile: string, options: JsonObject, more: Partial<Facts>) =
 const formed = (defaults: number, adopted = false) => ({
   roles: known(by.record({ writers: [by.writerEntry(1, 'i-1', { origin: { defaults, adopted } })] }), by.now),
 });
+const forming = { roles: known(by.record(), by.now) };
 const ran = (name: string) => ({
   state: { ...emptyState, loaded: { [`hostkeel-${name}.service`]: { cold: '', hot: '', invocation: 'a' } } },
 });
@@ -34,7 +35,7 @@ const beside = (zookeeper: JsonObject) => ({
 const s3 = (more = {}) => ({ database: 'a', backup: { target: 's3://bucket/a', name: 'a', ...more } });
 
 it.each<[string, string, string | undefined, JsonObject, Partial<Facts>]>([
-  ['mysql', 'that forms', 'deny', {}, { roles: known(by.record(), by.now) }],
+  ['mysql', 'that forms', 'deny', {}, forming],
   ['mysql', 'that is new', 'deny', {}, formed(3)],
   ['mysql', 'that is new, without TLS', 'deny', { tls: 'off' }, formed(3)],
   ['mysql', 'that is older', 'allow', {}, formed(2)],
@@ -58,6 +59,14 @@ it.each<[string, string, string | undefined, JsonObject, Partial<Facts>]>([
   ['postgresql', 'on S3 by a key', 'deny', s3({ secret_key: 'monitor' }), {}],
   ['postgresql', 'on S3 without its secret', undefined, s3(), { secrets: unknown('no answer') }],
   ['postgresql', 'as a new member on S3', 'repository', { ...s3(), replication: true }, formed(8)],
+  ['postgresql', 'on S3 that forms', 'repository', { ...s3(), replication: true }, forming],
+  [
+    'postgresql',
+    'on S3 that was single',
+    'allow',
+    { ...s3(), replication: true },
+    { ...forming, ...ran('postgresql') },
+  ],
   ['postgresql', 'as an older member on S3', 'allow', { ...s3(), replication: true }, formed(7)],
   [
     'postgresql',
