@@ -51,7 +51,7 @@ export const findsTheDefaults = (server: Database): void => {
 
   finds('status says so once the target is taken away', async ({ hosts }) => {
     const [primary] = await rolesOf(hosts);
-    expect((await agent(primary, 'status')).stdout).not.toContain('has no backups');
+    expect((await agent(primary, 'status')).stdout).not.toContain('there are no backups');
     for (const host of hosts)
       await host.run([
         'sh',
@@ -60,6 +60,6 @@ export const findsTheDefaults = (server: Database): void => {
       ]);
     await expect
       .poll(async () => (await agent(primary, 'status')).stdout, patiently)
-      .toContain('has no backups');
+      .toContain('there are no backups');
   });
 };

@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { cached, type Host, withAgent } from '../../../../lab/bed/index.ts';
+import { accounts } from '../../../../lab/client/ledger.ts';
 import { sql, untilConverged } from '../../../../lab/cluster/look.ts';
 import { replicationOf } from '../../../../lab/cluster/standing.ts';
 import { driverOf } from '../../../../lab/database/index.ts';
@@ -13,7 +14,8 @@ import { timersOf } from '../../../support/timers.ts';
 /** Each row is a name and its value. */
 const queries = {
   mysql: `SHOW GLOBAL VARIABLES;
-    SELECT CONCAT('account ', user, '@', host), CONCAT('requires ', ssl_type) FROM mysql.user`,
+    SELECT CONCAT('account ', user, '@', host), CONCAT('requires ', ssl_type) FROM mysql.user
+    WHERE user <> '${accounts.plain.user}'`,
   postgresql: `SELECT name, setting FROM pg_settings;
     SELECT 'rule', concat_ws(' ', type, database, user_name, address, auth_method, options) FROM pg_hba_file_rules`,
 };
