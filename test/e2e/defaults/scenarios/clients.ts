@@ -23,7 +23,8 @@ const clientOn = async (host: Host, port?: number) => {
     return ['env', 'PGSSLMODE=disable', 'psql', '-XwqAt', '--set=ON_ERROR_STOP=1', String(url)];
   const { client } = wordsOf(host);
   const { username, password, hostname, pathname, searchParams } = url;
-  const [mode, authority] = [searchParams.get('ssl-mode') ?? 'DISABLED', searchParams.get('ssl-ca')];
+  const mode = searchParams.get('ssl-mode') ?? 'DISABLED';
+  const authority = searchParams.get('ssl-ca');
   const tls =
     client === 'mariadb'
       ? [mode === 'DISABLED' ? '--skip-ssl' : '--skip-ssl-verify-server-cert']
@@ -75,7 +76,8 @@ const whileBehind = (replica: Host, work: () => Promise<void>): Promise<void> =>
 export const closesLaggingSessions = async ({ hosts }: Cluster): Promise<void> => {
   const [primary, ...replicas] = await rolesOf(hosts);
   // The port leads to the replica with the fewest connections, so each gets one.
-  const [stale, current] = [await sessionOn(primary, 6447), await sessionOn(primary, 6447)];
+  const stale = await sessionOn(primary, 6447);
+  const current = await sessionOn(primary, 6447);
   expect([stale.address, current.address].toSorted()).toEqual(replicas.map(({ address }) => address));
   const behind = replicas.find(({ address }) => address === stale.address) as Host;
   await whileBehind(behind, async () => {

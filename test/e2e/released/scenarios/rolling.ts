@@ -69,7 +69,8 @@ export const upgradesHostByHost = (commit: string, server: Database): void => {
 
   const undisturbed = async (change: () => Promise<void>): Promise<void> => {
     const starts = () => Promise.all(members.map((one) => shownOf(one, unitOf(one), 'InvocationID')));
-    const [since, before] = [Date.now(), await starts()];
+    const since = Date.now();
+    const before = await starts();
     await change();
     await load.untilAcknowledged(Date.now(), members);
     expect(await starts()).toEqual(before);
