@@ -1,5 +1,4 @@
 /** The backup settings from the configuration, and the names and places of backups. */
-import { showDuration } from '../lib/quantity.ts';
 import { sourceBegin } from './source.ts';
 
 export type BackupTarget =
@@ -88,12 +87,6 @@ export const defaultVerifyMs = 7 * dayMs;
 
 /** Without `backup.keep`, in a repository that a new cluster has begun. Any other keeps all. */
 export const defaultKeep: Retention = { ms: 14 * dayMs };
-
-/** As `backup.keep` is written. */
-export const showKeep = (keep: Retention | undefined): string => {
-  if (keep === undefined) return 'all';
-  return 'count' in keep ? `${keep.count}` : showDuration(keep.ms);
-};
 
 /** `20261224-034100-3fa9c2d1`: when the backup began, and on which host. */
 export const isBackupId = (text: string): boolean => /^\d{8}-\d{6}-[0-9a-f]{8}$/.test(text);

@@ -2,12 +2,14 @@
  * What pgBackRest keeps after a backup. The default holds only in a repository that a new database has begun. Each backup there carries
  * an annotation that says so, which outlives the hosts.
  */
+
 import { join } from 'node:path';
 import { readFile } from '../../host/files/guarded.ts';
 import { isFields, parseJson } from '../../lib/json.ts';
-import { defaultKeep, type Retention, showKeep } from '../../model/backup.ts';
+import { defaultKeep, type Retention } from '../../model/backup.ts';
 import { databaseFactsOf } from '../../model/formed.ts';
 import { type Repository, retentionOptions } from '../../model/repository.ts';
+import { showKeep } from '../report/backup.ts';
 import { keepAnnotation, type RepositoryCatalog } from './catalog.ts';
 import type { Work } from './tool.ts';
 

@@ -1,8 +1,9 @@
 /** The reports of `agent backup` and `agent restore`, and their text. */
+
 import { columns } from '../../lib/columns.ts';
 import { showDuration, showSize } from '../../lib/quantity.ts';
 import { counted, type Style } from '../../lib/style.ts';
-import type { Obstacle, RestorableRange } from '../../model/backup.ts';
+import type { Obstacle, RestorableRange, Retention } from '../../model/backup.ts';
 import type { RestorePlan } from './restore-plan.ts';
 
 export interface BackupLine {
@@ -226,4 +227,10 @@ export const restoredText = ({ backups, directory = '', until }: BackupReport, s
     `    --socket=${directory}/s.sock ${alone} &`,
     `  ${dump} --socket=${directory}/s.sock --max-allowed-packet=1G --skip-add-drop-table DATABASE TABLE > table.sql`,
   ].join('\n');
+};
+
+/** As `backup.keep` is written. */
+export const showKeep = (keep: Retention | undefined): string => {
+  if (keep === undefined) return 'all';
+  return 'count' in keep ? `${keep.count}` : showDuration(keep.ms);
 };

@@ -2,16 +2,14 @@
 import { docPage } from '../../model/remedies.ts';
 import type { OverviewInput } from './input.ts';
 
-const databases = ['mysql', 'postgresql'];
+const pages = { mysql: docPage('mysql/backups'), postgresql: docPage('postgresql/backups') };
 
 export const noBackupsRemarks = ({ configured = [], here }: OverviewInput): readonly string[] => {
   // Under `agent up` there are no timers to make any.
   if (here?.foreground) return [];
-  return databases
-    .filter((database) =>
+  return Object.entries(pages)
+    .filter(([database]) =>
       configured.some(({ profile, options }) => profile === database && !options['backup']),
     )
-    .map(
-      (database) => `there are no backups: set the option backup.target (${docPage(`${database}/backups`)})`,
-    );
+    .map(([, page]) => `there are no backups: set the option backup.target (${page})`);
 };

@@ -101,7 +101,6 @@ export const serviceTargets: Targets = {
         verdicts: [{ service: 'a', check: 'b', level: 'self', outcome: 'pass', because: 'c' }],
         version: '1',
       },
-      { stages: [{ required: true, steps: [{ action: 'a' }] }] },
       { converged: true, sentence: 'a', members: {}, stages: [], pending: [], cluster: overviewIn() },
     ],
     read: (input) =>

@@ -2,11 +2,11 @@
 
 import { messageOf } from '../../../lib/message.ts';
 import { counted } from '../../../lib/style.ts';
-import { showKeep } from '../../../model/backup.ts';
 import type { BackupJobStatus } from '../../../model/backup-status.ts';
 import { firstNotes } from '../../../model/backup-status.ts';
 import { OperatorError } from '../../../model/errors.ts';
 import type { BackupReport } from '../../report/backup.ts';
+import { showKeep } from '../../report/backup.ts';
 import { runJob } from '../../runner/job.ts';
 import { type RepositoryCatalog, readRepositoryCatalog } from '../catalog.ts';
 import { fillGaps, walkArchive } from '../continuity.ts';

@@ -53,6 +53,7 @@ describe('the AWS clients', () => {
         'secrets-manager',
         'sns',
         'ssm',
+        'sts',
       ].map((n) => `aws/clients/${n}.ts`),
     );
     const eager = files.filter((f) => /^(?!import type ).*from '[^']*\/clients\//m.test(text(f)));
@@ -103,7 +104,8 @@ describe('iamActions', () => {
     const listed = [...Object.values(iamActions), fleetActions, reviewActions].flatMap((port) =>
       Object.values(port).flat(),
     );
-    expect([...new Set(called)].sort()).toEqual([...new Set(listed)].sort());
+    // The role's trust policy allows that one, and no printed policy has it.
+    expect([...new Set(called)].sort()).toEqual([...new Set([...listed, 'sts:AssumeRole'])].sort());
   });
 
   it('gives the actions of a configuration', () => {

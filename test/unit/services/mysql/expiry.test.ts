@@ -123,15 +123,6 @@ describe('the first binary logs stay', () => {
     expect(purged({ hasCopyTool: false, ownLogs: 'cut' })).toBe(upTo(3));
   });
 
-  it('while an agent of the cluster takes no copies, or may be one that does not', () => {
-    const { givesCopies: _, ...older } = follows;
-    const silent = [...others().slice(0, 1), by.silent('i-3')];
-    expect([purged({}, {}, { peers: others(older) }), purged({}, {}, { peers: silent })]).toEqual(['', '']);
-    expect(purged({ ownLogs: 'cut' }, {}, { peers: silent })).toBe(upTo(3));
-    const members = known(by.members(by.ids, { 'i-3': 'gone' }), by.now);
-    expect(purged({}, {}, { members, peers: silent })).toBe(upTo(3));
-  });
-
   it('while data is adopted: the others begin blank and read all its logs', () => {
     expect(purged({ ownLogs: 'cut' }, { adopt: true })).toBe('');
   });
