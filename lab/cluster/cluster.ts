@@ -57,11 +57,14 @@ export const agentYaml: string = agentYamlFor(3);
 export const hurried = (yaml: string, ...timing: readonly string[]): string =>
   `${yaml.replace('cluster:\n', 'cluster:\n  settle: 2s\n')}timing: { ${['forming_cycle: 2s', ...timing].join(', ')} }\n`;
 
-/** The same file with `failover: agents`. */
-export const withoutOrchestrator = (yaml: string): string =>
+/** The same file without that service, so that the agents elect. `options`: further lines of the database's options. */
+export const withoutOrchestrator = (yaml: string, ...options: readonly string[]): string =>
   yaml
     .replace(/^ {2}orchestrator:\n( {4}.*\n)+/m, '')
-    .replace(/profile: mysql\n( {4}options:\n)?/, 'profile: mysql\n    options:\n      failover: agents\n');
+    .replace(
+      /profile: mysql\n( {4}options:\n)?/,
+      `profile: mysql\n    options:\n${options.map((line) => `      ${line}\n`).join('')}`,
+    );
 
 /** The same file for a cluster in which Orchestrator goes first. */
 export const withOrchestratorFirst = (yaml: string): string =>

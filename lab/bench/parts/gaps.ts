@@ -76,10 +76,13 @@ interface Setup {
   readonly targets: readonly (number | undefined)[];
 }
 
+/** The former release needs the option. */
+const withElection = withoutOrchestrator(agentYaml, 'failover: agents');
+
 const setups: readonly Setup[] = [
   {
     name: 'MariaDB',
-    options: { yaml: withoutOrchestrator(agentYaml) },
+    options: { yaml: withElection },
     targets: [0.5, 1.2, 4],
   },
   {
@@ -89,7 +92,7 @@ const setups: readonly Setup[] = [
   },
   {
     name: 'MySQL',
-    options: { yaml: withoutOrchestrator(agentYaml), server: 'mysql' },
+    options: { yaml: withElection, server: 'mysql' },
     targets: [0.5, 1.2, 4],
   },
   {

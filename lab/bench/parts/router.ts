@@ -119,6 +119,6 @@ export const router: Part = {
   name: 'router',
   title: 'Through the router',
   about:
-    "The time without commits for two kinds of client at once, with `failover: agents`. One kind asks every server for `read_only` all the time; the other knows only a router on a fourth host. The router's delay is the time between their first commits on the new primary.",
+    "The time without commits for two kinds of client at once, without Orchestrator. One kind asks every server for `read_only` all the time; the other knows only a router on a fourth host. The router's delay is the time between their first commits on the new primary.",
   here: measure,
 };

@@ -45,7 +45,7 @@ services: { mysql: { options: { settings: { innodb_buffer_pool_size: 128M } } } 
 const mysqlFamily = (
   server: ServerName,
   title: string,
-  yaml = withoutOrchestrator(agentYaml),
+  yaml = withoutOrchestrator(agentYaml, 'failover: agents'),
 ): Contender => ({
   ...ofAgents,
   name: server,

@@ -5,10 +5,7 @@ import { agentYaml, layCluster, postgresqlYaml, withoutOrchestrator } from '../.
 import { attachDataDisks } from '../../../lab/cluster/data-disks.ts';
 import { rolesOf } from '../../support/postgresql/cluster.ts';
 
-const synced = withoutOrchestrator(agentYaml).replace(
-  'failover: agents\n',
-  'failover: agents\n      settings: { sync_relay_log: 1 }\n',
-);
+const synced = withoutOrchestrator(agentYaml, 'settings: { sync_relay_log: 1 }');
 
 it.each([
   ['postgresql', postgresqlYaml],

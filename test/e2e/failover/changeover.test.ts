@@ -45,7 +45,7 @@ it('changes over without an interruption', async () => {
 });
 
 it('restarts the replicas in turn for a new setting', async () => {
-  await configure(yaml.replace('failover: agents\n', 'failover: agents\n      settings: { back_log: 77 }\n'));
+  await configure(withoutOrchestrator(yaml, 'settings: { back_log: 77 }'));
   const values = async (): Promise<string> =>
     (await Promise.all(replicas().map((host) => sql(host, 'SELECT @@back_log').catch(() => '')))).join();
   await until('both have the setting', async () => (await values()) === '77,77', values, 180_000);

@@ -6,8 +6,5 @@ describeCrowd({
   name: 'crowd-mysql',
   server: 'mysql',
   connections: 40,
-  yaml: withoutOrchestrator(agentYaml).replace(
-    'failover: agents\n',
-    '$&      settings: { max_connections: 40 }\n',
-  ),
+  yaml: withoutOrchestrator(agentYaml, 'settings: { max_connections: 40 }'),
 });

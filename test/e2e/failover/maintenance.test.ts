@@ -19,26 +19,12 @@ import {
   untilConverged,
 } from '../../../lab/cluster/look.ts';
 import { primaryHostOf, write } from '../../../lab/cluster/standing.ts';
+import { hourMs, setWindow } from '../../support/failover/window.ts';
 
-const hourMs = 3_600_000;
 const timing = ['cycle: 4s', 'restart_interval: 2s'];
 
-/** `Sun:03:00`. */
-const edge = (ms: number): string => new Date(ms).toUTCString().replace(/,.* (\d\d:\d\d):.*/, ':$1');
-
-const configure = async (hosts: readonly Host[], opens: number): Promise<void> => {
-  const options = {
-    maintenance_window: `${edge(opens)}-${edge(opens + hourMs)}`,
-    settings: { back_log: 77 },
-  };
-  for (const host of hosts) {
-    await host.writeFile(
-      '/etc/hostkeel/conf.d/window.yaml',
-      JSON.stringify({ services: { mysql: { options } } }),
-    );
-    await host.run(['systemctl', 'reload', 'hostkeel']);
-  }
-};
+const configure = (hosts: readonly Host[], opens: number) =>
+  setWindow(hosts, opens, { settings: { back_log: 77 } });
 
 const restarted = async (hosts: readonly Host[]): Promise<readonly string[]> => {
   const values = await Promise.all(hosts.map((host) => sql(host, 'SELECT @@back_log')));

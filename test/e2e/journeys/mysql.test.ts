@@ -24,11 +24,7 @@ import { showsTheLoad } from '../../support/journey/queries.ts';
 import { findsTheBlocker } from '../../support/journey/sessions.ts';
 import { operate } from '../../support/journey/steps.ts';
 
-const options = `profile: mysql\n    options:\n      backup: { target: ${backupTarget} }\n`;
-const yaml = hurried(withoutOrchestrator(agentYaml.replace('profile: mysql\n', options))).replace(
-  '      failover: agents\n',
-  '',
-);
+const yaml = hurried(withoutOrchestrator(agentYaml, `backup: { target: ${backupTarget} }`));
 
 const step = beginJourney({ name: 'journey-mysql', server: 'mysql', yaml });
 

@@ -1,12 +1,21 @@
 /** A MariaDB cluster that release 0.2.0 formed gets lossless commits, TLS and automatic failover by itself, under load. */
+import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, beforeAll, expect } from 'vitest';
 import { describeSeen, faultsOf, type Load, startLoad } from '../../../lab/client/load.ts';
 import { isAcknowledged } from '../../../lab/client/row.ts';
-import { agentYaml, type Cluster, hurried, layCluster } from '../../../lab/cluster/cluster.ts';
-import { sql } from '../../../lab/cluster/look.ts';
+import {
+  agentYaml,
+  type Cluster,
+  hurried,
+  layCluster,
+  withoutOrchestrator,
+} from '../../../lab/cluster/cluster.ts';
+import { overviewOf, sql } from '../../../lab/cluster/look.ts';
+import { primaryHostOf } from '../../../lab/cluster/standing.ts';
 import { releasedImage } from '../../../lab/package/released.ts';
 import { version } from '../../../packaging/programs.ts';
 import { authorityOf, handOutAuthority, untilCluster } from '../../support/failover/operator.ts';
+import { hourMs, setWindow } from '../../support/failover/window.ts';
 import { stepsWith } from '../../support/journey/steps.ts';
 import { rolesOf } from '../../support/postgresql/cluster.ts';
 import { newSettings, untilSettingsAre } from './scenarios/settings.ts';
@@ -16,17 +25,15 @@ import {
   hasChangedOver,
   installWhileOff,
   launchRelease,
+  patiently,
   untilChangedOver,
   untilRemarked,
   untilReplicating,
 } from './scenarios/upgrade.ts';
 
+const twoCyclesMs = 12_000;
 const commit = '713d610';
-const yaml = hurried(
-  agentYaml.replace(/^ {2}orchestrator:\n( {4}.*\n)+/m, ''),
-  'restart_interval: 2s',
-  'cycle: 6s',
-);
+const yaml = hurried(withoutOrchestrator(agentYaml), 'restart_interval: 2s', 'cycle: 6s');
 
 let cluster: Cluster;
 let load: Load;
@@ -55,8 +62,20 @@ step('all hosts get the package while they are off, and status says what is comi
   expect(await hasChangedOver(cluster)).toBe(false);
 });
 
-step('with a new image it changes over by itself, with one switchover', async () => {
+step('with a new image it waits for its maintenance window', async () => {
+  await setWindow(cluster.hosts, Date.now() + 5 * hourMs);
+  for (const host of cluster.hosts) await untilRemarked(host, 'the next maintenance window is');
   await launchRelease(cluster, version);
+  const primary = await primaryHostOf(cluster.hosts);
+  await expect
+    .poll(async () => (await overviewOf(primary))?.remarks?.join('\n'), patiently)
+    .not.toContain('has release 0.2.0');
+  await pause(twoCyclesMs);
+  expect(await hasChangedOver(cluster)).toBe(false);
+});
+
+step('inside the window it changes over by itself, with one switchover', async () => {
+  await setWindow(cluster.hosts, Date.now());
   await untilChangedOver(cluster);
   await untilCluster(cluster, 'all offer TLS', async () =>
     (await Promise.all(cluster.hosts.map((host) => sql(host, 'SELECT @@have_ssl')))).every(

@@ -17,10 +17,7 @@ import { nextSecond } from '../../support/data/backed.ts';
 
 const yaml = withoutOrchestrator(agentYaml);
 const withBackups = hurried(
-  yaml.replace(
-    'failover: agents',
-    'failover: agents\n      backup: { target: /srv/backups, every: never, logs: 1m }',
-  ),
+  withoutOrchestrator(agentYaml, 'backup: { target: /srv/backups, every: never, logs: 1m }'),
   'discovery: 5s',
 );
 

@@ -5,7 +5,7 @@ import { sql, untilAnswered, untilConverged } from '../../../lab/cluster/look.ts
 import { cluster, shareCluster } from '../../../lab/cluster/shared.ts';
 import { primaryHostOf, untilStreamed } from '../../../lab/cluster/standing.ts';
 
-const yaml = withoutOrchestrator(agentYaml).replace('failover: agents\n', '$&      tls: require\n');
+const yaml = withoutOrchestrator(agentYaml, 'tls: require');
 
 shareCluster(() => layCluster({ name: 'mysql-logins', server: 'mysql', yaml }));
 

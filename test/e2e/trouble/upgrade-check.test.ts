@@ -8,9 +8,10 @@ import { series, upgradableImage } from '../../../lab/series/image.ts';
 import type { CheckReport } from '../../../src/upgrade/check/report.ts';
 import { askOn, loadSakila, playOdd, sakila } from '../../support/upgrade/schemas.ts';
 
-const options = `$&
-      backup: { target: /srv/backups, every: never }
-      settings: { innodb_buffer_pool_size: 8M }`;
+const options = [
+  'backup: { target: /srv/backups, every: never }',
+  'settings: { innodb_buffer_pool_size: 8M }',
+];
 
 const traps = [
   'CREATE DATABASE app',
@@ -38,7 +39,7 @@ it(`names what would break, and leaves the host as it was (${sakila ? 'with' : '
     expect(result.code, result.stdout + result.stderr).toBe(code);
     return result;
   };
-  const yaml = withoutOrchestrator(aloneYaml(host.address)).replace('failover: agents', options);
+  const yaml = withoutOrchestrator(aloneYaml(host.address), ...options);
   await host.writeFile('/etc/hostkeel/agent.yaml', yaml);
   await host.boot();
   await host.run(['mkdir', '/srv/backups']);

@@ -17,10 +17,7 @@ import { patiently } from '../../../support/postgresql/cluster.ts';
 
 const servers = {
   mariadb: {
-    yaml: withoutOrchestrator(agentYaml).replace(
-      'failover: agents\n',
-      '$&      settings: { slow_query_log: true, long_query_time: 1 }\n',
-    ),
+    yaml: withoutOrchestrator(agentYaml, 'settings: { slow_query_log: true, long_query_time: 1 }'),
     slow: "SELECT SLEEP(1.2),\n'card-4711'",
     slowLine: /mysql-slow - orders - # User@Host: .* Query_time: 1\.\d+ .* SELECT SLEEP\(1\.2\), 'card-4711'/,
     serverLine: /mariadbd - orders - .*ready for connections/,

@@ -60,6 +60,17 @@ describe('a switchover', () => {
 });
 
 describe('a target', () => {
+  it('needs an upgraded agent, once the cluster has changed over', () => {
+    const peers = switchoverInput({}).facts.peers.map((peer) =>
+      peer.instance === 'i-2' ? by.outdated(peer) : peer,
+    );
+    const entries = { writers: [by.writerEntry(1, 'i-1')], opened: [by.openedEntry(1)] };
+    const roles = known(by.record({ ...entries, once: [by.changeOver] }), by.now);
+    expect(decide({ target: 'i-2', facts: { peers } })).toMatchObject({ kind: 'plan', to: place('i-2') });
+    expect(reasons({ target: 'i-2', facts: { peers, roles } })).toContain('its agent has to be upgraded');
+    expect(decide({ facts: { peers, roles } })).toMatchObject({ kind: 'plan', to: place('i-3') });
+  });
+
   const gone = known(by.members(by.ids, { 'i-2': 'gone' }), by.now);
   it.each<[string, SwitchoverCase]>([
     ['the cloud reports it as gone', { facts: { members: gone } }],

@@ -1,4 +1,5 @@
 /** Who may not be promoted: said early enough, said again, and taken back. */
+
 import { describe, expect, it } from 'vitest';
 import type { Facts } from '../../../../src/model/facts.ts';
 import type { PeerAnswer } from '../../../../src/model/peer.ts';
@@ -6,7 +7,8 @@ import { known } from '../../../../src/model/reading.ts';
 import { emptyState, type PauseRecord } from '../../../../src/model/state.ts';
 import type { TopologyInstance } from '../../../../src/services/orchestrator/api.ts';
 import { refreshMs, unreachableMs } from '../../../../src/services/orchestrator/desired-candidates.ts';
-import { at, callsOf, type Given, leaderStage } from '../../../support/builders/leader.ts';
+import { at, callsOf, epoch, type Given, leaderStage } from '../../../support/builders/leader.ts';
+import { outdated } from '../../../support/builders/mysql.ts';
 import { topologyServer as server } from '../../../support/builders/topology.ts';
 import { answer, list, member, members, silent } from '../../../support/membership/build.ts';
 
@@ -25,6 +27,7 @@ interface Case {
   readonly members?: Facts['members'];
   readonly servers?: readonly TopologyInstance[];
   readonly options?: object;
+  readonly writers?: Given['writers'];
 }
 
 const fine = [server(1), server(2, 1), server(3, 1)];
@@ -35,6 +38,7 @@ const stageOf = ({
 }: Case = {}) => {
   const given: Given = {
     recoveries: [],
+    ...(more.writers === undefined ? {} : { writers: more.writers }),
     servers: more.servers ?? fine,
     facts: { peers, state, ...(more.members === undefined ? {} : { members: more.members }) },
     ...(more.options === undefined ? {} : { options: more.options }),
@@ -63,6 +67,13 @@ describe('a host that may not be promoted', () => {
       { step: { kind: 'state.note', evenPaused: true } },
     ]);
     expect(calls({ state: noted({}, { reason: 'disks', by: 'ada', since: 0, until: at.wall }) })).toEqual([]);
+  });
+
+  it('is one with an outdated agent, if the cluster has the present defaults', () => {
+    const peers = [outdated(answer(2, three)), answer(3, three)];
+    const writers = [epoch(1, 1, { safeDefaults: true }), epoch(2, 2)];
+    expect(calls({ peers, writers })).toEqual([told(2), 'state.note']);
+    expect(calls({ peers })).toEqual([]);
   });
 
   it('is a passive voter', () => {
