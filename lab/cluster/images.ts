@@ -92,12 +92,13 @@ export const clusterImage = async (dist?: string, server?: Installation): Promis
     return forClusters(await perconaImage(dist), {
       'etc/hostkeel/conf.d/10-small.yaml': `${small}      dialect: mysql\n`,
     });
-  if (server === 'mysql')
-    return forClusters(await installingImage(dist, [], server), {
-      'etc/hostkeel/conf.d/10-small.yaml': small,
-    });
+  if (server === 'mysql') return mysqlImageWith([], dist);
   return withPrograms(await forClusters((await bakedCluster()).image), dist);
 };
+
+/** `tools`: further Debian packages. */
+export const mysqlImageWith = async (tools: readonly string[], dist?: string): Promise<Image> =>
+  forClusters(await installingImage(dist, tools, 'mysql'), { 'etc/hostkeel/conf.d/10-small.yaml': small });
 
 const mariadbPackages = [
   ...['server', 'server-core', 'client', 'client-core', 'backup', 'common'].map((part) => `mariadb-${part}`),

@@ -1,8 +1,7 @@
 /** MySQL's client with VERIFY_IDENTITY, through any member's router. */
 
 import { agentYaml, hurried, withoutOrchestrator } from '../../../lab/cluster/cluster.ts';
-import { installingImage, small } from '../../../lab/cluster/images.ts';
-import { forClusters } from '../../../lab/image/baked.ts';
+import { mysqlImageWith } from '../../../lab/cluster/images.ts';
 import { application, beginJourney, configure, endJourney, form } from '../../support/journey/database.ts';
 import { byAddress, verifiesEveryRouter } from '../../support/journey/habits.ts';
 
@@ -11,10 +10,7 @@ const options =
 const yaml = hurried(
   `${withoutOrchestrator(agentYaml.replace('profile: mysql\n', `$&${options}`))}  router: { profile: router }\n${application('mysql')}`,
 );
-const image = async () =>
-  forClusters(await installingImage(undefined, ['haproxy'], 'mysql'), {
-    'etc/hostkeel/conf.d/10-small.yaml': small,
-  });
+const image = () => mysqlImageWith(['haproxy']);
 
 const step = beginJourney({ name: 'habits-mysql', server: 'mysql', yaml, image });
 

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
-import { type Image, withPackages } from '../../../../lab/bed/index.ts';
+import type { Image } from '../../../../lab/bed/index.ts';
 import { top } from '../../../../lab/bed/paths.ts';
 import {
   type Cluster,
@@ -10,7 +10,7 @@ import {
   secrets,
   spreadOverZones,
 } from '../../../../lab/cluster/cluster.ts';
-import { clusterImage, poolerImage } from '../../../../lab/cluster/images.ts';
+import { clusterImage, mysqlImageWith, poolerImage } from '../../../../lab/cluster/images.ts';
 import { backups, type Database, layDatabase } from '../../../../lab/package/stored-databases.ts';
 
 export const patiently = { timeout: 300_000, interval: 1_000 };
@@ -53,12 +53,7 @@ const additionsFor = (server: Database): object => ({
 const imageOf = async (server: Database): Promise<Image> => {
   if (server === 'postgresql') return poolerImage();
   if (server === 'mariadb') return clusterImage();
-  return withPackages(
-    await clusterImage(undefined, server),
-    'haproxy',
-    ['haproxy'],
-    'systemctl disable haproxy',
-  );
+  return mysqlImageWith(['haproxy']);
 };
 
 /** A directory that all hosts share takes the place of the bucket. */
