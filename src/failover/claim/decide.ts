@@ -3,6 +3,7 @@
  * Only the successor claims, and only for itself (the claim rule in docs/internals/protocol.md). Pure.
  */
 
+import { isOutdatedClaim } from '../../cluster/record/change-over.ts';
 import { lastActivated } from '../../cluster/record/epochs.ts';
 import type { ClaimEntry, RoleRecord, VotersEntry } from '../../model/roles.ts';
 import { arbiter } from '../arbiter/rules.ts';
@@ -21,7 +22,9 @@ export const decideClaim = (
 ): RoleDecision | undefined => {
   const ordered = decideOrdered({ input, record, entry, top });
   if (ordered !== undefined) return ordered;
-  const advice = arbiter.successor(input, record, entry, top);
+  const advice = isOutdatedClaim(record, top, input.peers)
+    ? undefined
+    : arbiter.successor(input, record, entry, top);
   if (advice === undefined) {
     const isOpen = lastActivated(record)?.epoch === top.epoch;
     return isOpen ? undefined : decideSuccession(input, record, entry, top);

@@ -2,19 +2,23 @@
  * Claims without a recovery, when the highest epoch was never activated and its holder will not activate it. The voter with the
  * most transactions claims (the claim rule in docs/internals/protocol.md). Pure.
  */
+
 import { nameOfVoter, quorumOf } from '../../cluster/members/digest.ts';
+import { isOutdatedClaim } from '../../cluster/record/change-over.ts';
 import { sameHolder } from '../../cluster/record/epochs.ts';
 import type { ClaimEntry, RoleRecord, Voter, VotersEntry } from '../../model/roles.ts';
 import { freshServer } from '../role/server-report.ts';
-import { type RoleDecision, type RoleInput, wait } from '../role/types.ts';
-import { isGone, isPassive, recordStatusOf } from '../role/voters.ts';
+import { type Claim, type RoleDecision, type RoleInput, wait } from '../role/types.ts';
+import { hasOutdatedAgent, isGone, isPassive, recordStatusOf } from '../role/voters.ts';
 import { claimOf, lacking } from './claimant.ts';
 import { unproved } from './proved.ts';
 
 /** Why the epoch's holder will never activate it; undefined if it still may. */
-const givenUp = (input: RoleInput, { epoch, holder }: ClaimEntry): string | undefined => {
+const givenUp = (input: RoleInput, record: RoleRecord, top: ClaimEntry): string | undefined => {
+  const { epoch, holder } = top;
   if (isGone(input, holder.instance)) return `${holder.instance} is gone`;
   if (holder.instance === input.self.instance) return 'this instance has other data now';
+  if (isOutdatedClaim(record, top, input.peers)) return `the agent of ${holder.instance} has to be upgraded`;
   const status = recordStatusOf(input, holder.instance);
   const reported = status?.holder !== undefined && sameHolder(status.holder, holder);
   if (reported && status.closedEpochs.includes(epoch)) return `${holder.instance} released it`;
@@ -23,6 +27,12 @@ const givenUp = (input: RoleInput, { epoch, holder }: ClaimEntry): string | unde
     ? `${holder.instance} has other data now`
     : undefined;
 };
+
+/** The claim that replaces an outdated agent's ends the same election. */
+const electionOf = ({ elected, lostAt }: ClaimEntry): Pick<Claim, 'elected' | 'lostAt'> => ({
+  ...(elected && { elected }),
+  ...(lostAt && { lostAt: Date.parse(lostAt) }),
+});
 
 interface Candidate {
   readonly voter: Voter;
@@ -55,7 +65,7 @@ export const decideSuccession = (
   entry: VotersEntry,
   top: ClaimEntry,
 ): RoleDecision | undefined => {
-  const why = givenUp(input, top);
+  const why = givenUp(input, record, top);
   if (why === undefined) return undefined;
   const next = `writer/${top.epoch + 1}`;
   const because = `epoch ${top.epoch} was never activated, and ${why}`;
@@ -75,7 +85,9 @@ export const decideSuccession = (
     const whom = busy.map(({ voter }) => nameOfVoter(voter));
     return wait('the other voters have applied what they received', whom, because);
   }
-  const able = all.filter(({ voter }) => !isPassive(input, voter.instance));
+  const able = all.filter(
+    ({ voter }) => !isPassive(input, voter.instance) && !hasOutdatedAgent(input, voter.instance),
+  );
   if (able.length === 0) return wait('a replica may be promoted', ['the replicas'], because);
   const turn = greatest(input, able);
   if (turn === undefined) {
@@ -95,6 +107,7 @@ export const decideSuccession = (
     claimOf(input, record, entry, top, {
       recoveryUid: null,
       reason: why,
+      ...(isOutdatedClaim(record, top, input.peers) && electionOf(top)),
       because: `${because}; this server has the most transactions`,
     })
   );

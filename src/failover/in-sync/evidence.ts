@@ -6,7 +6,7 @@ import { diskReport } from '../disk/report.ts';
 import { unionOf } from '../lossless/testimony.ts';
 import { freshServer, serverReport } from '../role/server-report.ts';
 import type { RoleInput } from '../role/types.ts';
-import { hasOutdatedAgent, isTerminated, peerOf, recordStatusOf } from '../role/voters.ts';
+import { isTerminated, peerOf, recordStatusOf } from '../role/voters.ts';
 import type { InSyncSet } from './set.ts';
 import type { SetVoter } from './voters.ts';
 
@@ -45,9 +45,7 @@ export interface Context {
 const isWitness = ({ input, set }: Context, instance: string): boolean =>
   freshServer(input, instance).durability?.witness?.epoch === set.epoch;
 
-/** An outdated agent ranks the successors by itself. Outside the set, it lets the others go first. */
 export const isFit = (context: Context, instance: string): boolean => {
-  if (hasOutdatedAgent(context.input, instance)) return false;
   const { inSync } = freshServer(context.input, instance);
   const { diskStalled } = diskReport.anyAge(peerOf(context.input, instance)?.status, context.input.service);
   return inSync !== undefined && inSync.unfit === undefined && !diskStalled && isWitness(context, instance);

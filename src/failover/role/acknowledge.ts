@@ -3,6 +3,7 @@
  * (the record and claim rules in docs/internals/protocol.md). It needs only the record and the list of voters, not a server. Pure.
  */
 
+import { isOutdatedClaim } from '../../cluster/record/change-over.ts';
 import { clusterStatuses, highestClaim, highestKnown } from '../../cluster/record/epochs.ts';
 import { whyUnreadable } from '../../cluster/record/unreadable.ts';
 import { newestVoters } from '../../cluster/voters/listed.ts';
@@ -54,6 +55,8 @@ export const decideAcknowledgement = (input: RecordInput): AcknowledgeDecision |
   const { epoch } = top;
   const acked = input.acknowledged;
   if (acked?.epoch === epoch && acked.voters === list.number) return undefined;
+  // An agent without state may have acknowledged it before.
+  if (acked !== undefined && isOutdatedClaim(record, top, input.peers)) return undefined;
   const because =
     acked?.epoch === epoch
       ? `voters/${list.number} is the newest list`

@@ -1,4 +1,5 @@
 /** The upgrade from the last release, host by host. The group goes on launching hosts with that release. */
+import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, beforeAll, expect } from 'vitest';
 import type { Host } from '../../../../lab/bed/index.ts';
 import { describeSeen, faultsOf, type Load, startLoad } from '../../../../lab/client/load.ts';
@@ -33,6 +34,9 @@ import {
   untilRemarked,
   untilReplicating,
 } from './upgrade.ts';
+
+/** Any other claim would be active by then. */
+const pastTheFenceMs = 8_000;
 
 export const upgradesHostByHost = (commit: string, server: Database): void => {
   /** MySQL's has neither Orchestrator nor `failover`, and so gets its automatic failover only by the change-over. */
@@ -140,16 +144,22 @@ export const upgradesHostByHost = (commit: string, server: Database): void => {
 
   // Without Orchestrator, MySQL's old agent casts no vote.
   if (hadFailover)
-    step('the old agent is not elected', async () => {
+    step('the old agent is not elected, even if it claims first', async () => {
+      const { aws } = cluster;
       const [lost] = await rolesOf(members);
-      const { epoch } = await topEpoch(cluster.aws);
-      const successors = but(lost, host(5));
+      const [successor] = but(lost, host(5));
+      const { epoch } = await topEpoch(aws);
+      const claims = { service: 'ssm', action: 'PutParameter', host: successor?.address ?? '' } as const;
+      await aws.faults.add({ ...claims, kind: 'error', status: 500, count: 'always' });
       await lost.pullPlug();
-      await load.untilAcknowledged(Date.now(), successors, patiently.timeout);
-      expect(await topEpoch(cluster.aws)).toMatchObject({
-        epoch: epoch + 1,
-        holder: successors[0]?.instanceId,
-      });
+      const held = { epoch: epoch + 1, holder: host(5).instanceId, opened: false };
+      await expect.poll(() => topEpoch(aws), patiently).toMatchObject(held);
+      await pause(pastTheFenceMs);
+      expect(await topEpoch(aws)).toMatchObject(held);
+      await aws.faults.clear();
+      await load.untilAcknowledged(Date.now(), but(lost, host(5)), patiently.timeout);
+      expect(await topEpoch(aws)).toMatchObject({ epoch: epoch + 2, holder: successor?.instanceId });
+      expect(load.rows().filter((row) => isAcknowledged(row) && row.host === host(5).address)).toEqual([]);
       await lost.boot('started');
       await untilReplicating(members);
     });

@@ -32,6 +32,8 @@ export interface Setting {
   readonly elects: Elects | 'never';
   /** How many hosts, from the last one down, have `failover_first: agents`. */
   readonly goingFirst?: number;
+  /** The index of a host whose agent has to be upgraded. It counts itself among the candidates. */
+  readonly outdated?: number;
 }
 
 /** As each driver's `mostAcks`. */
@@ -102,6 +104,7 @@ export class CommitWorld extends World {
       spares,
       {
         ...claim,
+        safeDefaults: true,
         origin: { defaults: formedNow.database, adopted: false },
         ...(durability === 'lossless' ? { lossless: { acks: acksOf(setting) } } : {}),
       },
@@ -111,6 +114,11 @@ export class CommitWorld extends World {
     this.option = durability;
     this.members = this.hosts.map((host) => Object.assign(host, { db: makeDatabase(dialect) }));
     for (const member of this.members) this.#settle(member);
+    const outdated = this.members[setting.outdated ?? -1]?.agent;
+    if (outdated !== undefined) {
+      const { safeDefaults: _, ...status } = outdated.published;
+      outdated.published = status;
+    }
     for (const member of this.members) member.agent.published = statusIn(member, passOf(this, member));
     for (const member of this.members) member.db.hold = holdFileOf(member, passOf(this, member));
   }
