@@ -60,6 +60,8 @@ export interface MetadataProbeDeps {
   readonly credentialsFor: (repositories: readonly Repository[], ctx: CallContext) => Promise<unknown>;
 }
 
+const deniedToUsers = 'denied to local users';
+
 /** Whether nftables keeps local users out. Undefined where that is not asked of it. */
 const usersFinding = async (
   { processes, config }: MetadataProbeDeps,
@@ -79,7 +81,7 @@ const usersFinding = async (
     .run(['nft', 'list', 'table', ...metadataFirewall.table.split(' ')], {}, ctx)
     .catch(() => undefined);
   return listed?.stdout.includes('skuid !=')
-    ? 'denied to local users'
+    ? deniedToUsers
     : { found: 'open to local users: the rules of nftables are not loaded yet', remedy: 'agent status' };
 };
 
@@ -109,13 +111,21 @@ const metadataFinding = async (
     found: `open to ${namesOf(unasked)}, and with it any IAM role of this host`,
     remedy: `write instance_metadata: deny (or allow) beside the service's profile, then ${reloadAgent}`,
   };
+  const users = await usersFinding(deps, all, ctx);
+  const listed = deps.config.host.instanceMetadata;
+  const admitted = [
+    'root',
+    ...allowed.map(({ user }) => user),
+    ...(typeof listed === 'object' ? listed : []),
+  ];
+  // Only their units' rules keep these out.
+  const byUnit = denied.filter(({ user }) => users !== deniedToUsers || admitted.includes(user));
+  const open = byUnit.length === 0 ? undefined : await unenforced(deps.processes, byUnit, ctx);
   const found = [
     decided.length === 0 ? 'no rule applies to a service here' : undefined,
-    denied.length === 0
-      ? undefined
-      : ((await unenforced(deps.processes, denied, ctx)) ?? `denied to ${namesOf(denied)}`),
+    denied.length === 0 ? undefined : (open ?? `denied to ${namesOf(denied)}`),
     unasked.length === 0 ? undefined : advice,
-    await usersFinding(deps, all, ctx),
+    users,
     ...(await Promise.all(confined.map((service) => repositoryFinding(deps, service, ctx)))),
     ...allowed
       .filter(({ by }) => by !== 'default')

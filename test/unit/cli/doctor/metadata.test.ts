@@ -50,3 +50,25 @@ it('warns of local users that a cluster allows, and of rules that are not loaded
     found: expect.stringContaining('not loaded'),
   });
 });
+
+it.each([
+  ['postgres', 'ok', 'denied to db; denied to local users'],
+  ['root', 'warn', expect.stringContaining('open to db')],
+])(
+  'a service that runs as %s without its rule is %s where nftables keeps local users out',
+  async (user, outcome, found) => {
+    const firewall = { hasRules: true, isOpen: false, uids: { root: 0, postgres: 101 } };
+    const processes = new FakeProcesses()
+      .on('nft list', { stdout: 'meta skuid != 0 reject' })
+      .on('systemctl show', {});
+    const decision = {
+      unit: 'db.service',
+      user,
+      access: 'deny',
+      by: 'default',
+      others: 'deny',
+      firewall,
+    } as const;
+    expect(await finding(decision, '', { processes })).toMatchObject({ outcome, found });
+  },
+);
