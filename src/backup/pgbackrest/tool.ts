@@ -72,6 +72,7 @@ const remedies: readonly (readonly [RegExp, string])[] = [
     /do(es)? not match the database|system-id/,
     'the repository belongs to another database: give this one another backup.name or backup.target',
   ],
+  [/was not archived before/, "the server's log has the error of its archive command: agent logs --since 5m"],
   [/certificate/, "check backup.endpoint, and name the server's authority in backup.ca_file"],
   [/ 403 /, 'check the key for S3 in the secret, or the instance profile (agent iam-policy)'],
   [/ (301|400|404) /, 'check backup.target and backup.region'],

@@ -82,7 +82,10 @@ describe('with PostgreSQL', { timeout: 200_000 }, () => {
     const thaw = await freeze(a, archiver);
     onTestFinished(thaw);
     await a.sql("SELECT pg_logical_emit_message(false, '', ''), pg_switch_wal() FROM generate_series(1, 25)");
-    await expect(archiveNow(a.work)).rejects.toThrow('was not archived before');
+    await expect(archiveNow(a.work)).rejects.toMatchObject({
+      message: expect.stringContaining('was not archived before'),
+      remedy: expect.stringContaining('agent logs'),
+    });
     thaw();
     await archiveNow(a.work);
     expect(a.waiting().length).toBeLessThan(2);
