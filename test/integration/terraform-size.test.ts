@@ -156,12 +156,6 @@ describe('Pulsar', { timeout }, () => {
     return planOf(reader, flags);
   };
 
-  it('gets the same resources as before', async () => {
-    const resources = async (folder: string) =>
-      [...(await planIn(folder))].filter(([address]) => address.includes('.'));
-    expect(await resources('packer/examples')).toEqual(await resources('3db0934'));
-  });
-
   it("takes the rollout and the speed of the bookies' volumes", async () => {
     const planned = await planIn(
       'packer/examples',
@@ -177,5 +171,19 @@ describe('Pulsar', { timeout }, () => {
       }),
     );
     expect(planned.get('image_command')?.after).toContain('agent fleet image --group events');
+  });
+
+  it("refuses to move a plain cluster's balancer to the TLS ports, unless the broker's option says so", async () => {
+    await reader.type(`cd '${reader.checkout}/3db0934/pulsar'; terraform init`);
+    await apply('-var configuration=agent.yaml');
+    await reader.type(`cp terraform.tfstate ../../packer/examples/pulsar; cp agent.yaml ../../packer/examples/pulsar/own.yaml
+      cd ../../packer/examples/pulsar`);
+    const { errors } = await plan('-var configuration=own.yaml');
+    expect(errors).toEqual([expect.stringContaining('give the broker the option tls: { plain: open }')]);
+
+    await reader.type(`sed -i 's/^      settings:/      tls: { plain: open }\\n&/' own.yaml`);
+    const kept = await plan('-var configuration=own.yaml');
+    expect(kept.errors).toEqual([]);
+    expect(kept.destroyed.filter((name) => name.startsWith('aws_lb'))).toEqual([]);
   });
 });

@@ -62,7 +62,17 @@ module "pulsar" {
 resource "terraform_data" "guard" {
   triggers_replace = module.pulsar.irreplaceable
 
+  # Stays null in the state of a cluster from before TLS was the default.
+  input = "tls"
+
   lifecycle {
     prevent_destroy = true
+    ignore_changes  = [input]
+
+    # The brokers of such a cluster keep their plain ports, and its clients use them, unless the option says otherwise.
+    postcondition {
+      condition     = self.input != null || can(local.services.broker.options.tls)
+      error_message = "This plan would move the load balancer to the TLS ports, and cut off plain clients. In the cluster's own configuration, give the broker the option tls: { plain: open } to keep 6650 and 8080, or tls: { plain: closed } if its clients have TLS already. See docs/pulsar/security.md."
+    }
   }
 }
