@@ -1,4 +1,5 @@
 /** The shortest configuration of docs/choosing.md, with only `peer` in the secret, gives a Pulsar cluster that admits no stranger. */
+
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect } from 'vitest';
@@ -14,6 +15,7 @@ import { operate, stepsWith } from '../../support/journey/steps.ts';
 import { foundBy } from '../../support/pulsar/hosts.ts';
 import { restartsOf, untilAtRest } from '../../support/pulsar/rolls.ts';
 import { listeningOn, openOn } from '../../support/pulsar/strangers.ts';
+import { refusesTheRoleTo } from '../defaults/scenarios/host.ts';
 
 const options = { name: 'pulsar-shortest', secure: true, brokers: 2, memoryMb: 2_048 };
 const step = stepsWith(async () => undefined);
@@ -80,6 +82,11 @@ step('the broker and the proxy go by the role of a token, and the proxy cannot m
   }
   expect(await get(8443, '/metrics/')).toMatch(/^200/);
   expect(await foundBy(first, 'pulsar-proxy', 'privileges')).toBe('can open ZooKeeper');
+});
+
+step("no local user and no server gets the instance's role", async () => {
+  await refusesTheRoleTo(pulsar.cluster.hosts, ['nobody', 'pulsar']);
+  await refusesTheRoleTo([first], ['pulsar-proxy']);
 });
 
 step('each bookie has its zone as its rack', async () => {

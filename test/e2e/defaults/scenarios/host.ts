@@ -27,16 +27,20 @@ const forToken = [
   'X-aws-ec2-metadata-token-ttl-seconds: 1',
 ];
 
-export const keepsTheRoleFromUsers = async ({ hosts }: Cluster): Promise<void> => {
-  const [primary] = await rolesOf(hosts);
-  const { name: account } = driverOf(primary);
+export const refusesTheRoleTo = async (hosts: readonly Host[], users: readonly string[]): Promise<void> => {
   for (const host of hosts) {
-    for (const user of ['nobody', 'haproxy', account === 'mysql' ? 'mysql' : 'postgres'])
+    for (const user of users)
       await expect
         .poll(() => statusOf(host, user, ...forToken), { ...patiently, message: user })
         .toBe('refused');
     expect(await statusOf(host, 'root', ...forToken)).toBe('200');
   }
+};
+
+export const keepsTheRoleFromUsers = async ({ hosts }: Cluster): Promise<void> => {
+  const [primary] = await rolesOf(hosts);
+  const { name: account } = driverOf(primary);
+  await refusesTheRoleTo(hosts, ['nobody', 'haproxy', account === 'mysql' ? 'mysql' : 'postgres']);
   if (account !== 'postgresql') return;
   const program = ['/opt/ask', ...forToken].map((word) => `"${word}"`).join(' ');
   expect(await sql(primary, `CREATE TEMP TABLE t (a text); COPY t FROM PROGRAM '${program}'; TABLE t`)).toBe(
