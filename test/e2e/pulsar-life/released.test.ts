@@ -1,8 +1,10 @@
 /** The stored Pulsar cluster of release 0.6.0 is upgraded host by host under load, changes over by itself, and loses a host before and after. */
+
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect } from 'vitest';
 import type { Host } from '../../../lab/bed/index.ts';
+import { bridgeAddress } from '../../../lab/bed/netns.ts';
 import { untilAnswered } from '../../../lab/cluster/look.ts';
 import { laySuccessor } from '../../../lab/cluster/successor.ts';
 import { presentDeb } from '../../../lab/package/packages.ts';
@@ -13,6 +15,7 @@ import { shortfallsIn, startTraffic, type Traffic } from '../../../lab/pulsar/tr
 import { untilChecked, untilFlowing, untilNoticed } from '../../../lab/pulsar/waits.ts';
 import { shownOf } from '../../support/failover/restart.ts';
 import { operate, stepsWith } from '../../support/journey/steps.ts';
+import { reconfigure } from '../../support/postgresql/cluster.ts';
 import { createPlainly, frugalJava } from '../../support/pulsar/hosts.ts';
 import { overlapping, restartsOf, untilAtRest, whileProgressing } from '../../support/pulsar/rolls.ts';
 import { openOn } from '../../support/pulsar/strangers.ts';
@@ -47,6 +50,14 @@ const replace = async (lost: Host): Promise<Host> => {
   return heir;
 };
 
+/** The old release does not know the option, so it is gone before another host joins. */
+const withShortWatch = async (act: () => Promise<void>): Promise<void> => {
+  const yaml = await host(1).run(['cat', '/etc/hostkeel/agent.yaml']);
+  await reconfigure(hosts(), yaml.replace('heap: 96MiB', 'heap: 96MiB, client_watch: 10s'));
+  await act();
+  await reconfigure(hosts(), yaml);
+};
+
 const untilSaid = (what: string, code = 0) => untilAnswered(host(1), ['status'], code, what, patienceMs);
 
 const untilClosed = async (): Promise<void> => {
@@ -77,6 +88,9 @@ step('the stored cluster starts, and admits anybody', async () => {
   expect(await open(host(1))).toEqual(['zookeeper', 'bookie', 'admin port']);
   await createPlainly(host(1), namespace);
   traffic = await startTraffic(pulsar, { name: 'kept', everyMs: 1_000, quick: true });
+  // An upgraded agent would still find the stranger's closed connections, and leave the servers open.
+  const strangers = ['ss', '-Htan', 'dst', bridgeAddress, '( sport = 2181 or sport = 3181 )'];
+  await expect.poll(() => host(1).run(strangers), { timeout: 90_000, interval: 2_000 }).toBe('');
 });
 
 step('two agents are upgraded, no server restarts, and status says what is coming', async () => {
@@ -111,10 +125,12 @@ step('nothing changes while the cluster is paused, although the last agent is up
   expect(await restartsOf(hosts(), began)).toEqual([]);
 });
 
-step('ZooKeeper and the bookies close one at a time, and the brokers stay open', async () => {
+step('ZooKeeper and the bookies close one at a time after the watch, and the brokers stay open', async () => {
   const began = Date.now();
   await operate(host(1), 'resume --cluster');
-  await untilClosed();
+  await untilSaid('That waits: the agents watch for plain clients');
+  expect(await restartsOf(hosts(), began)).toEqual([]);
+  await withShortWatch(untilClosed);
   const restarts = await restartsOf(hosts(), began);
   console.log(restarts.map(({ service, host }) => `${service} ${host}`).join(', '));
   expect(overlapping(restarts)).toEqual([]);

@@ -6,6 +6,7 @@ import { ledgersReport } from '../../../cluster/reports/ledgers.ts';
 import { brokerPremisesReport, type Premise } from '../../../cluster/reports/pulsar-premises.ts';
 import { serviceReport } from '../../../cluster/reports/service.ts';
 import type { BaseFacts } from '../../../engine/profile/profile.ts';
+import { showMoment } from '../../../lib/moment.ts';
 import type { AgentConfig } from '../../../model/config.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { PeerAnswer } from '../../../model/peer.ts';
@@ -25,6 +26,8 @@ export type Restarting = 'settings' | 'tls' | 'servers';
 export interface Outlook {
   /** Addresses of others than members that have lately used ZooKeeper or the bookie. */
   readonly outsiders: readonly string[];
+  /** For how long none has to be seen, Unix ms. Absent if no change that is due could lock one out. */
+  readonly watch?: { readonly since: number; readonly ends: number };
   /** Why the servers cannot get TLS. */
   readonly tlsObstacle?: string | undefined;
   /** Of this host's broker. */
@@ -92,6 +95,19 @@ const scarceServers = (config: AgentConfig, facts: BaseFacts): string | undefine
   return hasFewer('broker', 2) ? 'broker' : undefined;
 };
 
+/** A nightly job is not connected most of the time. All changes wait, so that a server restarts once for them. */
+const unfinishedWatch = (config: AgentConfig, facts: BaseFacts, own: Outlook): string | undefined => {
+  if (own.watch === undefined || objectionTo('servers', config, facts, own) !== undefined) return undefined;
+  const watched = [...servicesOf(config, 'zookeeper'), ...servicesOf(config, 'bookkeeper')];
+  const others = facts.peers
+    .filter(({ status }) => watched.some((service) => hasService(status, service)))
+    .map(({ status }) => originReport.ofEach(status?.services).find((one) => one.watchEnds)?.watchEnds);
+  const because = 'the agents watch for plain clients of ZooKeeper and the bookies';
+  if (others.includes(undefined)) return because;
+  const ends = Math.max(own.watch.ends, ...others.map(Number));
+  return ends > facts.at.wall ? `${because} until ${showMoment(ends)}` : undefined;
+};
+
 /** Why no server may restart for the change-over now. */
 export const obstacleNow = (config: AgentConfig, facts: BaseFacts, own: Outlook): string | undefined => {
   const { peers, state } = facts;
@@ -108,9 +124,10 @@ export const obstacleNow = (config: AgentConfig, facts: BaseFacts, own: Outlook)
   const reports = peers.map(({ status }) => status?.services);
   if (reports.flatMap(ledgersReport.ofEach).some(({ copies }) => (copies?.short ?? 0) > 0))
     return 'ledgers are short of a copy';
-  return [own, ...reports.flatMap(brokerPremisesReport.ofEach)]
+  const gaps = [own, ...reports.flatMap(brokerPremisesReport.ofEach)]
     .flatMap(({ premises }) => premises)
-    .find(({ kind, isBroken }) => kind === 'acknowledgements' && isBroken)?.summary;
+    .find(({ kind, isBroken }) => kind === 'acknowledgements' && isBroken);
+  return gaps?.summary ?? unfinishedWatch(config, facts, own);
 };
 
 /** Whether all brokers and proxies require TLS and tokens, or else all of ZooKeeper and the bookies TLS. */

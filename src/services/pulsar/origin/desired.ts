@@ -11,6 +11,7 @@ import type { UnitState } from '../../../model/units.ts';
 import type { DesiredStage, Want } from '../../../model/want.ts';
 import { noteStage, sideStage } from '../../common/desired-stage.ts';
 import { create, note, waitFor } from '../../common/desired-steps.ts';
+import { evenPaused } from '../../common/wants.ts';
 import { goalOf } from '../security/goal.ts';
 import type { Security } from '../security/observed.ts';
 import { acceptsOn } from '../security/posture.ts';
@@ -25,6 +26,7 @@ import {
   recordedIn,
   taskOf,
   unrecorded,
+  watchNote,
 } from './origin.ts';
 
 type Input = ProfileInput<object>;
@@ -80,6 +82,20 @@ export const remembering = (input: Input, facts: Facts): readonly DesiredStage[]
   return notes === undefined || isNoted(state, notes)
     ? []
     : [noteStage(service, 'origin', notes, 'it keeps its defaults while the role store cannot be read')];
+};
+
+/** The watch outlasts the agent, and goes on during a pause. */
+export const watching = (
+  service: string,
+  { state }: Facts,
+  outlook: Outlook | undefined,
+): readonly DesiredStage[] => {
+  const notes =
+    outlook?.watch && watchNote(service).write({ since: outlook.watch.since, outsiders: outlook.outsiders });
+  if (notes === undefined || isNoted(state, notes)) return [];
+  const name = `${service}/watch`;
+  const step = note(name, notes, 'plain ports close only where no outsider has been seen');
+  return [sideStage({ service, name, timeoutMs: 10_000 }, [evenPaused({ kind: 'do', step })])];
 };
 
 /** All entries go into one pass, so that a server restarts once for them. */

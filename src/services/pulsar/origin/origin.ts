@@ -51,9 +51,19 @@ export const originNote = declareNote('<service>.origin', 'The origin of a Pulsa
   origin: pulsarOrigin.describe('for a start while the role store cannot be read'),
 });
 
+export const watchNote = declareNote(
+  '<service>.watch',
+  'Who uses ZooKeeper or the bookie before a change-over',
+  {
+    since: field.number('the beginning of the watch, or else the last sight of an outsider, Unix ms'),
+    outsiders: field.list('the addresses of others than members'),
+  },
+);
+
 export const originReport = declareReport("A server of Pulsar, and its cluster's defaults", {
   forming: field.flag("it will follow the cluster's origin, which is not decided yet"),
   outsiders: field.list(
     'before a change-over: who else than members has lately used ZooKeeper or the bookie',
   ),
+  watchEnds: field.number('when this host will have watched long enough without seeing one, Unix ms'),
 });

@@ -1,4 +1,6 @@
 /** Observes what stands in the way of a change-over on this host. */
+
+import { mostNamed } from '../../../lib/some-names.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { optionsSchema as bookieSchema } from '../bookkeeper/options.ts';
 import { keptPremises } from '../broker/announcing.ts';
@@ -9,31 +11,35 @@ import { serversOf } from '../zookeeper/servers.ts';
 import { hasAllServers, type Outlook, type Restarting } from './change-over.ts';
 import { takesDefault } from './default-options.ts';
 import { materialOf, obstacleOf, type Subject } from './observe.ts';
+import { watchNote } from './origin.ts';
 
-/** A nightly job is not connected most of the time, ms. */
-const rememberedMs = 25 * 3_600_000;
-const mostNamed = 5;
-
-/** By machine: when each address was last connected, ms since boot. */
-const sightings = new Map<string, Map<string, number>>();
+/** A client that stays connected has the note written this often in the length of a watch. */
+const notesInWatch = 25;
 
 /** One port takes both kinds of connection, so any client that is no member may be a plain one. */
-const outsidersOf = async ({ config, base, ports }: Subject): Promise<readonly string[]> => {
-  const listened = Object.values(config.services).flatMap(({ profile, options }) => {
-    if (profile === 'zookeeper') return zookeeperSchema.strip().parse(options).client_port;
-    return profile === 'bookkeeper' ? bookieSchema.strip().parse(options).port : [];
-  });
-  const seen = sightings.getOrInsertComputed(base.host.machineId, () => new Map());
-  for (const address of await clientsAt(ports.files, listened)) seen.set(address, base.at.mono);
+const watchOf = async ({ service, config, base, ports }: Subject) => {
+  const optionsOf = (wanted: string) =>
+    Object.values(config.services).flatMap(({ profile, options }) => (profile === wanted ? [options] : []));
+  const zookeepers = optionsOf('zookeeper').map((options) => zookeeperSchema.strip().parse(options));
+  const listened = [
+    ...zookeepers.map(({ client_port }) => client_port),
+    ...optionsOf('bookkeeper').map((options) => bookieSchema.strip().parse(options).port),
+  ];
   // A connection outlasts a lost host, and a new host may connect before it is listed.
   const members = [
     ...(lastKnown(base.members)?.value.members ?? []),
     ...(lastKnown(base.roles)?.value.slots ?? []),
   ];
-  for (const [address, at] of seen)
-    if (base.at.mono - at > rememberedMs || members.some((one) => one.address === address))
-      seen.delete(address);
-  return [...seen.keys()].slice(0, mostNamed);
+  const isOutsider = (address: string): boolean => !members.some((one) => one.address === address);
+  const present = (await clientsAt(ports.files, listened, true)).filter(isOutsider);
+  const watchMs = Math.max(...zookeepers.map(({ client_watch }) => client_watch));
+  const stepMs = Math.ceil(watchMs / notesInWatch);
+  const nextStep = Math.ceil(base.at.wall / stepMs) * stepMs;
+  const noted = watchNote(service).read(base.state);
+  const since = present.length > 0 ? nextStep : Math.min(noted.since ?? base.at.wall, nextStep);
+  const ends = since + watchMs;
+  const earlier = ends > base.at.wall ? noted.outsiders.filter(isOutsider) : [];
+  return { outsiders: [...new Set([...earlier, ...present])].slice(0, mostNamed), watch: { since, ends } };
 };
 
 const clustersPath = '/admin/clusters';
@@ -61,9 +67,9 @@ export const outlookOf = async (subject: Subject, due: readonly Restarting[]): P
   const premises = keptPremises(base);
   const mayChange = hasAllServers(config) && Object.values(config.services).some(takesDefault);
   if (!mayChange || due.every((change) => change === 'settings')) return { outsiders: [], premises };
-  const [outsiders, tlsObstacle] = await Promise.all([
-    outsidersOf(subject),
+  const [watched, tlsObstacle] = await Promise.all([
+    watchOf(subject),
     due.includes('tls') ? tlsObstacleOf(subject) : undefined,
   ]);
-  return { outsiders, tlsObstacle, premises };
+  return { ...watched, tlsObstacle, premises };
 };

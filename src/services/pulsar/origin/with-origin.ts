@@ -25,7 +25,7 @@ import {
   takesDefaultTokens,
   withDefaultOptions,
 } from './default-options.ts';
-import { changingOver, deciding, hasEnsemble, heldWhilePaused, remembering } from './desired.ts';
+import { changingOver, deciding, hasEnsemble, heldWhilePaused, remembering, watching } from './desired.ts';
 import type { Finding, Subject } from './observe.ts';
 import { newOrigin, originNote, originReport, recordedIn, unrecorded } from './origin.ts';
 import { evaluateDefaults } from './verdicts.ts';
@@ -173,6 +173,7 @@ export const withOrigin = <O extends object, Seen extends object>(
       return [
         ...heldWhilePaused(given, facts, seen, stages),
         ...remembering(input, facts),
+        ...watching(input.service, facts, outlook),
         ...(origin && isFirst(input, facts) ? changingOver(input, facts, origin, outlook) : []),
       ];
     },
@@ -183,7 +184,8 @@ export const withOrigin = <O extends object, Seen extends object>(
           ...originReport.write({ forming: true }),
           ...securityReport.write({ security: { postures: [], settled: false, plainClients: [] } }),
         }),
-      ...(seen.outlook && originReport.write({ outsiders: seen.outlook.outsiders })),
+      ...(seen.outlook &&
+        originReport.write({ outsiders: seen.outlook.outsiders, watchEnds: seen.outlook.watch?.ends })),
       ...profile.publish(withDefaults(input, seen.origin), seen, facts),
     }),
     check: async (input, base, ports, ctx, seen) => {

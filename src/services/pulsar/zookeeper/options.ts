@@ -1,5 +1,7 @@
 /** The configuration options of a ZooKeeper server, and their validation. */
+
 import * as z from 'zod';
+import { duration } from '../../../config/values.ts';
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import { needProblems, type Pair, pairProblems } from '../../common/bounds.ts';
 import { absolute, memory, port, restartHung, settings } from '../../common/options.ts';
@@ -71,6 +73,11 @@ export const optionsSchema = z.strictObject({
   heap: memory(32, "the JVM's heap size; an eighth of the host's memory, from 128 MiB to 4 GiB,"),
   direct_memory: memory(16, "the JVM's direct memory; a quarter of the heap, at least 32 MiB,"),
   tls,
+  client_watch: duration(1_000)
+    .prefault('25h')
+    .describe(
+      'for how long only members must have used ZooKeeper and the bookies before a running cluster closes their plain ports by itself',
+    ),
   restart_hung: restartHung,
   write_probe: z
     .boolean()

@@ -1,14 +1,20 @@
 /** When an existing cluster changes over, to what, and what its checks say meanwhile. */
+
 import { expect, it } from 'vitest';
 import type { ServicePorts } from '../../../../../src/engine/profile/profile.ts';
 import type { Facts } from '../../../../../src/model/facts.ts';
 import type { JsonObject } from '../../../../../src/model/json.ts';
+import { withNotes } from '../../../../../src/model/note.ts';
 import type { PeerStatus } from '../../../../../src/model/peer.ts';
 import { known } from '../../../../../src/model/reading.ts';
 import type { OnceEntry, PulsarOrigin, RoleRecord } from '../../../../../src/model/roles.ts';
 import { runningUnit, sideStage } from '../../../../../src/services/common/desired-stage.ts';
 import type { Outlook } from '../../../../../src/services/pulsar/origin/change-over.ts';
-import { changingOver, heldWhilePaused } from '../../../../../src/services/pulsar/origin/desired.ts';
+import {
+  changingOver,
+  heldWhilePaused,
+  watching,
+} from '../../../../../src/services/pulsar/origin/desired.ts';
 import { founding } from '../../../../../src/services/pulsar/origin/observe.ts';
 import { newOrigin, recordedIn, unrecorded } from '../../../../../src/services/pulsar/origin/origin.ts';
 import { outlookOf } from '../../../../../src/services/pulsar/origin/outlook.ts';
@@ -115,17 +121,47 @@ it('closes nothing that outsiders use, or that other groups may', () => {
   expect(recorded(cluster(unrecorded), unrecorded, blocked)).toEqual(['settings']);
 });
 
-it('remembers an outsider for a day, and takes no member for one', async () => {
-  const row = (remote: string) => `   1: 0100000A:0885 ${remote}:C000 01 \n`;
-  const outsidersAt = async (hours: number, table: string) => {
-    const base = { ...cluster(), at: { ...facts().at, mono: hours * 3_600_000 } };
+const hourMs = 3_600_000;
+const row = (remote: string, state = '01') => `   1: 0100000A:0885 ${remote}:C000 ${state} \n`;
+
+/** An agent that keeps nothing between two looks but its notes. Each look is so many hours after the first. */
+const watcher = () => {
+  let { state } = cluster();
+  return async (hours: number, table = '', reports: object = { watchEnds: 1 }) => {
+    const at = { ...facts().at, wall: facts().at.wall + hours * hourMs };
+    const base = { ...cluster(open, {}, reports), state, at };
     const ports = { files: { read: async () => table } } as unknown as ServicePorts;
     const subject = { ...input, libraries: undefined, base, ports, ctx: within(1_000) };
-    return (await outlookOf(subject, ['servers'])).outsiders;
+    const outlook = await outlookOf(subject, ['servers']);
+    for (const want of watching(input.service, base, outlook).flatMap(({ wants }) => wants))
+      if (want.kind === 'do' && want.step.kind === 'state.note') state = withNotes(state, want.step.notes);
+    return {
+      outsiders: outlook.outsiders,
+      recorded: recorded(base, open, outlook),
+      said: said(base, open, outlook),
+    };
   };
-  expect(await outsidersAt(0, row('0200000A') + row('0909090A'))).toEqual(['10.9.9.9']);
-  expect(await outsidersAt(24, '')).toEqual(['10.9.9.9']);
-  expect(await outsidersAt(26, '')).toEqual([]);
+};
+
+it('closes nothing until each host has watched for a day', async () => {
+  const look = watcher();
+  expect(await look(0, row('0200000A'))).toMatchObject({
+    recorded: [],
+    said: expect.stringMatching(/That waits: the agents watch for plain clients .* until /),
+  });
+  expect((await look(24)).recorded).toEqual([]);
+  expect((await look(26, '', {})).recorded).toEqual([]);
+  expect((await look(26, '', { watchEnds: facts().at.wall + 27 * hourMs })).recorded).toEqual([]);
+  expect((await look(26)).recorded).toEqual(['settings', 'servers']);
+});
+
+it('remembers an outsider for a day, also one that has just left, and takes no member for one', async () => {
+  const look = watcher();
+  await look(0);
+  const used = { outsiders: ['10.9.9.9'], recorded: ['settings'] };
+  expect(await look(20, row('0200000A') + row('0909090A', '06'))).toMatchObject(used);
+  expect(await look(44)).toMatchObject(used);
+  expect(await look(47)).toMatchObject({ outsiders: [], recorded: ['settings', 'servers'] });
 });
 
 it('keeps requiring tokens once all brokers do, so that their options may go', () => {
