@@ -1,5 +1,7 @@
 /** `fleet run`: a program on hosts, batch after batch, with its output handed on whole and in order. */
-import { closeSync, mkdirSync, openSync, writeFileSync } from 'node:fs';
+
+import { mkdirSync } from 'node:fs';
+import { open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import { batches } from '../lib/batches.ts';
@@ -153,13 +155,10 @@ export const saving =
   (folder: string): Consume =>
   async ({ label }, { output }) => {
     mkdirSync(join(folder, label), { recursive: true });
-    const open = (name: string): number => openSync(join(folder, label, name), 'w', 0o600);
-    const files = { stdout: open('stdout'), stderr: open('stderr') };
-    try {
-      for await (const { stream, bytes } of output()) writeFileSync(files[stream], bytes);
-    } finally {
-      for (const file of Object.values(files)) closeSync(file);
-    }
+    await using stdout = await open(join(folder, label, 'stdout'), 'w', 0o600);
+    await using stderr = await open(join(folder, label, 'stderr'), 'w', 0o600);
+    for await (const { stream, bytes } of output())
+      await (stream === 'stdout' ? stdout : stderr).writeFile(bytes);
     return undefined;
   };
 

@@ -1,10 +1,11 @@
 /** Implements `Roots` on EC2 and Auto Scaling. */
+
 import { randomUUID } from 'node:crypto';
 import type { AutoScalingGroup } from '@aws-sdk/client-auto-scaling';
-import { nameOf } from '../../providers/aws/errors.ts';
 import { allPages } from '../../providers/aws/pages.ts';
 import type { Roots } from '../port.ts';
 import { imageOf, pairsOf } from './described.ts';
+import { unless } from './run-command.ts';
 import type { Session } from './session.ts';
 
 const endedRefreshes = ['Successful', 'Failed', 'Cancelled', 'RollbackFailed', 'RollbackSuccessful'];
@@ -85,18 +86,17 @@ export const openRoots = async ({ settings, call, region }: Session): Promise<Ro
       const { Reservations = [] } = await call('ec2:DescribeInstances', () =>
         ec2.send(new sdk.DescribeInstancesCommand({ InstanceIds: [id] })),
       );
-      const {
-        Architecture = '',
-        BlockDeviceMappings = [],
-        RootDeviceName,
-      } = Reservations[0]?.Instances?.[0] ?? {};
-      const volume = BlockDeviceMappings.find(({ DeviceName }) => DeviceName === RootDeviceName)?.Ebs
-        ?.VolumeId;
-      if (volume === undefined) return { architecture: Architecture, gib: 0 };
+      const [instance] = Reservations[0]?.Instances ?? [];
+      const architecture = instance?.Architecture ?? '';
+      const root = instance?.BlockDeviceMappings?.find(
+        ({ DeviceName }) => DeviceName === instance.RootDeviceName,
+      );
+      const volume = root?.Ebs?.VolumeId;
+      if (volume === undefined) return { architecture, gib: 0 };
       const { Volumes = [] } = await call('ec2:DescribeVolumes', () =>
         ec2.send(new sdk.DescribeVolumesCommand({ VolumeIds: [volume] })),
       );
-      return { architecture: Architecture, gib: Volumes[0]?.Size ?? 0 };
+      return { architecture, gib: Volumes[0]?.Size ?? 0 };
     },
     async replace(InstanceId, ImageId) {
       // The token makes one task of a call that is repeated. The old volume holds a copy of the secret.
@@ -109,9 +109,7 @@ export const openRoots = async ({ settings, call, region }: Session): Promise<Ro
     async rehearse(InstanceId, ImageId) {
       const asked = { InstanceId, ImageId, DeleteReplacedRootVolume: true, DryRun: true };
       await call('ec2:CreateReplaceRootVolumeTask', () =>
-        ec2.send(new sdk.CreateReplaceRootVolumeTaskCommand(asked)).catch((error: unknown) => {
-          if (nameOf(error) !== 'DryRunOperation') throw error;
-        }),
+        ec2.send(new sdk.CreateReplaceRootVolumeTaskCommand(asked)).catch(unless('DryRunOperation')),
       );
     },
     async newestTask(id) {

@@ -23,7 +23,7 @@ export const stateOf = (status: string, detail: string): Invocation['state'] => 
   return status === 'Success' || status === 'Failed' ? 'ended' : 'running';
 };
 
-const unless =
+export const unless =
   (...names: readonly string[]) =>
   (error: unknown): undefined => {
     if (!names.includes(nameOf(error))) throw error;

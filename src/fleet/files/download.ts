@@ -18,13 +18,9 @@ export interface Download {
 export type Advance = (bytes: number, wasThere?: boolean) => void;
 
 const writeAt = async (file: string, bytes: Buffer, offset: number): Promise<void> => {
-  const handle = await open(file, 'r+');
-  try {
-    for (let done = 0; done < bytes.length;)
-      done += (await handle.write(bytes, done, bytes.length - done, offset + done)).bytesWritten;
-  } finally {
-    await handle.close();
-  }
+  await using handle = await open(file, 'r+');
+  for (let done = 0; done < bytes.length;)
+    done += (await handle.write(bytes, done, bytes.length - done, offset + done)).bytesWritten;
 };
 
 /** The parts of a round arrive in any order, so the last round that was begun may have holes. */

@@ -87,13 +87,9 @@ sync ..
 printf written`;
 
 const readPart = async (file: string, offset: number, length: number): Promise<Buffer> => {
-  const handle = await open(file);
-  try {
-    const { buffer, bytesRead } = await handle.read(Buffer.allocUnsafe(length), 0, length, offset);
-    return buffer.subarray(0, bytesRead);
-  } finally {
-    await handle.close();
-  }
+  await using handle = await open(file);
+  const { buffer, bytesRead } = await handle.read(Buffer.allocUnsafe(length), 0, length, offset);
+  return buffer.subarray(0, bytesRead);
 };
 
 const order = (script: string) => ({ script, seconds: 3_600, comment: 'hostkeel: push a file' });

@@ -1,6 +1,6 @@
 /** Runs a program on hosts at most once, and brings back its exit code and all of its output. */
 import { createHash, randomUUID } from 'node:crypto';
-import { createReadStream, mkdtempSync, rmSync } from 'node:fs';
+import { createReadStream, mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pipeline, Readable } from 'node:stream';
@@ -70,31 +70,27 @@ const fetchLong = async (
   long: ReadonlyMap<string, JobSummary>,
   take: TakeResult,
 ) => {
-  const local = mkdtempSync(join(tmpdir(), 'hostkeel-output-'));
+  using local = mkdtempDisposableSync(join(tmpdir(), 'hostkeel-output-'));
   const wanted = [...long].map(
-    ([id, { bytes, sha256 }]): Download => ({ id, bytes, sha256, file: join(local, id) }),
+    ([id, { bytes, sha256 }]): Download => ({ id, bytes, sha256, file: join(local.path, id) }),
   );
-  try {
-    const misses = await download(fleet, `${folder}/output`, wanted);
-    for (const [id, { end, stdoutBytes }] of long) {
-      const miss = misses.get(id);
-      const because = `its output stays in ${folder}/output on the host (gzip): ${miss?.because}`;
-      const output = () => piecesOf(createReadStream(join(local, id)), stdoutBytes);
-      await take(
-        id,
-        miss === undefined ? { ...end, output } : { ...end, ...withoutOutput({ ...miss, because }) },
-      );
-    }
-    const fetched = [...long.keys()].filter((id) => !misses.has(id));
-    const cleanup = {
-      script: `rm -f ${folder}/output`,
-      seconds: 60,
-      comment: 'hostkeel: remove fetched output',
-    };
-    await dispatch(fleet, fetched, cleanup, () => undefined);
-  } finally {
-    rmSync(local, { recursive: true, force: true });
+  const misses = await download(fleet, `${folder}/output`, wanted);
+  for (const [id, { end, stdoutBytes }] of long) {
+    const miss = misses.get(id);
+    const because = `its output stays in ${folder}/output on the host (gzip): ${miss?.because}`;
+    const output = () => piecesOf(createReadStream(join(local.path, id)), stdoutBytes);
+    await take(
+      id,
+      miss === undefined ? { ...end, output } : { ...end, ...withoutOutput({ ...miss, because }) },
+    );
   }
+  const fetched = [...long.keys()].filter((id) => !misses.has(id));
+  const cleanup = {
+    script: `rm -f ${folder}/output`,
+    seconds: 60,
+    comment: 'hostkeel: remove fetched output',
+  };
+  await dispatch(fleet, fetched, cleanup, () => undefined);
 };
 
 /** Calls `take` once for each host. A program that was killed at its time limit still has its output. */
