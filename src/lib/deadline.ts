@@ -59,5 +59,11 @@ export const budget = (limits: Limits, mono: () => number): ((capMs?: number) =>
   });
 };
 
+/** For one of several calls, which gets at most `ms` of the time. */
+export const capped = ({ signal, deadlineMs }: Limits, ms: number): Limits => ({
+  signal,
+  deadlineMs: Math.min(ms, deadlineMs),
+});
+
 /** The longest time that a timer accepts, 24 days: the deadline of work that grows with the data. */
 export const longestMs = 2 ** 31 - 1;

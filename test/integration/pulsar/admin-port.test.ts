@@ -3,7 +3,8 @@ import { expect, it } from 'vitest';
 import { ensurePackages } from '../../../lab/apt.ts';
 import { must } from '../../../lab/bed/run.ts';
 import { reveal } from '../../../src/host/reveal.ts';
-import { firewallOf, nft } from '../../../src/services/pulsar/bookkeeper/desired-firewall.ts';
+import { nft } from '../../../src/services/common/firewall.ts';
+import { firewallOf } from '../../../src/services/pulsar/bookkeeper/desired-firewall.ts';
 
 /** The kernel accepts for the listener while it waits for the script. */
 const listener = `require('net').createServer().listen(8000, '127.0.0.1', () =>

@@ -62,7 +62,7 @@ export const evaluateAll = (
   readOnly: readonly string[] = [],
 ): readonly CheckVerdict[] => {
   const { unit, volumes, state, zookeeper, ended } = observed;
-  const id = bookieOn(lastKnown(volumes)?.value ?? []);
+  const id = bookieOn(volumes);
   const registry = zookeeper.nodes === undefined ? undefined : registryOf(zookeeper.nodes, id);
   return [
     processStartVerdict(unit, unitName),

@@ -3,18 +3,13 @@
  * may answer while the client port is unreachable. Pure: builds the request and evaluates the response.
  */
 
-import type { LineAnswer, LineQuestion } from '../../../host/tcp/port.ts';
+import type { LineAnswer } from '../../../host/tcp/port.ts';
 import type { CheckVerdict } from '../../common/check-verdict.ts';
 import { withDelay } from '../../common/verdict-delay.ts';
 import { definePulsarCheck } from '../define-check.ts';
-import { infoRequest, responseIn, statuses, toBookie } from './protocol.ts';
+import { asking, infoRequest, responseOf, statuses } from './protocol.ts';
 
-export const askInfo = (): Pick<LineQuestion, 'line' | 'encoding' | 'packet' | keyof typeof toBookie> => ({
-  ...toBookie,
-  line: infoRequest().toString('latin1'),
-  encoding: 'latin1',
-  packet: true,
-});
+export const askInfo = () => asking(infoRequest());
 
 const noAnswerReasons: { readonly [kind: string]: string } = {
   refused: 'nothing listens',
@@ -38,7 +33,7 @@ export const evaluateClientPort = (answer: LineAnswer, port: number): CheckVerdi
       answer.kind === 'silent' ? 'late' : undefined,
     );
   try {
-    const { status } = responseIn(Buffer.from(answer.text, 'latin1').subarray(4));
+    const { status } = responseOf(answer);
     if (status === statuses.ok) return say('pass', 'it answers', 'the bookie reported its free space');
     return status === statuses.unauthorised
       ? say('pass', 'it answers', 'the bookie requires authentication')

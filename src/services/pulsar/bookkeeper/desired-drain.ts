@@ -2,18 +2,20 @@
  * Drains a bookie that leaves: makes it read-only, copies all its ledgers to the others, decommissions it, and stops it. Its
  * data stays on its disks. Pure.
  */
+
 import { leavingBecause } from '../../../cluster/lifecycle/leaving.ts';
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { DoWant, Want } from '../../../model/want.ts';
 import { waitFor } from '../../common/desired-steps.ts';
+import { idleWait } from '../waits.ts';
 import { drainObstacle } from './copies/spare.ts';
 import { ledgerViewOf } from './copies/view.ts';
 import { copyingWants, leftToCopy } from './desired-copying.ts';
 import { type BookieVolume, bookieOn, fullFrom, type Observed, usedShare } from './observed.ts';
 import type { BookkeeperOptions } from './options.ts';
-import { apiUrl, copyingUnit, type Listens } from './places.ts';
+import { apiCall, copyingUnit, type Listens } from './places.ts';
 import { type Registry, registryOf } from './registry.ts';
 
 type Input = ProfileInput<BookkeeperOptions>;
@@ -49,7 +51,7 @@ export const isDrained = (
 ): boolean => {
   const self = lastKnown(facts.identity)?.value;
   const all = lastKnown(volumes)?.value ?? [];
-  const id = bookieOn(all);
+  const id = bookieOn(volumes);
   if (self === undefined || id === undefined || nodes === undefined) return false;
   return drainedBecause(facts, leavingBecause(facts, self), all, registryOf(nodes, id)) !== undefined;
 };
@@ -57,14 +59,8 @@ export const isDrained = (
 const readOnly = (service: string, listens: Listens, isReadOnly: boolean, because: string): DoWant => ({
   kind: 'do',
   step: {
-    id: `${service}/api.call/read-only`,
-    kind: 'api.call',
-    method: 'PUT',
-    url: apiUrl(listens, 'bookie/state/readonly'),
+    ...apiCall(`${service}/api.call/read-only`, listens, 'bookie/state/readonly', because),
     body: JSON.stringify({ readOnly: isReadOnly }),
-    timeoutMs: 10_000,
-    accept: [],
-    because,
   },
 });
 
@@ -84,8 +80,7 @@ export const drainWants = (
     return [waitFor('barrier', until, ['another bookie'], 'no other bookie is writable')];
   const obstacle = drainObstacle(view, id);
   // The others may restart meanwhile, which can be what ends this wait.
-  if (obstacle !== undefined)
-    return [{ ...waitFor('barrier', until, ['another bookie'], obstacle), idle: true }];
+  if (obstacle !== undefined) return [idleWait(until, ['another bookie'], obstacle)];
   const writable = state.kind === 'known' && !state.value.readOnly;
   const last = copyingEnded === undefined ? '' : `; the last attempt failed: ${copyingEnded}`;
   return [

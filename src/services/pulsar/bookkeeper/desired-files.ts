@@ -12,6 +12,7 @@ import {
   propertiesFile,
   pulsarLogging,
   shortLived,
+  toolOf,
 } from '../java/desired-files.ts';
 import { settingsIn } from '../origin/given.ts';
 import { givenIn } from '../security/given.ts';
@@ -93,7 +94,7 @@ export const serverCommand = (options: BookkeeperOptions, config: string): reado
 export const renderFiles = (input: FilesInput): readonly FileWant[] => {
   const { options, memoryBytes } = input;
   const places = placesOf(options);
-  const [main = '', ...others] = volumesOf(options);
+  const volumes = volumesOf(options);
   const command = serverCommand(options, places.config);
   const firewall = firewallOf(options, places.home);
   return [
@@ -107,11 +108,11 @@ export const renderFiles = (input: FilesInput): readonly FileWant[] => {
     unitFile(unit, {
       description: 'BookKeeper server',
       guard: {
-        paths: [main, ...others].map((path) => `${path}/${markerName}`),
+        paths: volumes.map((path) => `${path}/${markerName}`),
         because: 'A bookie would take a volume that is not mounted for a new one, whoever starts it.',
       },
-      volumes: [main, ...others],
-      directory: main,
+      volumes,
+      directory: volumes[0] ?? '',
       user: places.user,
       command,
       needs: ['zookeeper'],
@@ -130,20 +131,13 @@ export const toolCommand = (
   main: readonly string[],
 ): readonly string[] => {
   const places = placesOf(options);
-  return [
-    options.java,
-    ...memory,
-    ...clientProperties,
-    ...givenIn(options).properties,
-    ...(options.layout === 'pulsar' ? onceLogging(places.home) : []),
-    '-cp',
-    `${places.home}/conf:${places.libraries}/*`,
-    ...main,
-  ];
+  const logging = options.layout === 'pulsar' ? onceLogging(places.home) : [];
+  const flags = [...memory, ...clientProperties, ...givenIn(options).properties, ...logging];
+  return toolOf(options.java, places, flags, main);
 };
 
 /** A BookieShell command that uses this bookie's configuration. */
-const shellCommand = (options: BookkeeperOptions, ...command: readonly string[]): readonly string[] =>
+export const shellCommand = (options: BookkeeperOptions, ...command: readonly string[]): readonly string[] =>
   toolCommand(options, shortLived, [
     'org.apache.bookkeeper.bookie.BookieShell',
     '-conf',
@@ -158,14 +152,3 @@ export const zookeeperCommand = (
   command: readonly string[],
 ): readonly string[] =>
   toolCommand(options, shortLived, ['org.apache.zookeeper.ZooKeeperMain', '-server', server, ...command]);
-
-/** Creates the metadata of a new BookKeeper cluster. Fails if metadata exists. */
-export const initialiseCommand = (options: BookkeeperOptions): readonly string[] =>
-  shellCommand(options, 'initnewcluster');
-
-/**
- * Completes an interrupted initialisation. Its last step creates a znode that every tool also creates if it is missing.
- * `listledgers` does so, and then has no ledgers to list.
- */
-export const completeCommand = (options: BookkeeperOptions): readonly string[] =>
-  shellCommand(options, 'listledgers');

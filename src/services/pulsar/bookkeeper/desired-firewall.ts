@@ -1,13 +1,14 @@
 /** Keeps a bookie's admin port, which asks for no login, from the host's other users. Pure. */
+
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import type { DesiredStage, FileWant, Want } from '../../../model/want.ts';
 import { textFile } from '../../common/desired-files.ts';
 import { sideStage } from '../../common/desired-stage.ts';
+import { nft } from '../../common/firewall.ts';
 import { settingsIn } from '../origin/given.ts';
 import type { Observed } from './observed.ts';
 import type { BookkeeperOptions } from './options.ts';
 
-export const nft = '/usr/sbin/nft';
 const table = 'inet hostkeel_bookie';
 
 const because = "it keeps local users from the bookie's admin port";

@@ -69,7 +69,7 @@ export const lostStages = (input: Input, facts: Facts, observed: Observed): read
   const { volumes, recoveringEnded } = observed;
   const view = ledgerViewOf(input, facts, observed);
   const { service } = input;
-  const own = bookieOn(lastKnown(volumes)?.value ?? []);
+  const own = bookieOn(volumes);
   if (view === undefined || own === undefined) return [];
   const lost = nextToDecommission(input, facts, view, own);
   if (lost === undefined) return [];

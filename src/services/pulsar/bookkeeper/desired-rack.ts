@@ -27,7 +27,7 @@ const wantsOf = (
   { zookeeper: { nodes, from }, volumes }: Observed,
 ): readonly Want[] => {
   const self = lastKnown(facts.identity)?.value;
-  const id = bookieOn(lastKnown(volumes)?.value ?? []);
+  const id = bookieOn(volumes);
   if (self === undefined || id === undefined || nodes === undefined || from === undefined) return [];
   const { zone } = self;
   if (zone === undefined)

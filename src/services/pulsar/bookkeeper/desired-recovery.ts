@@ -15,7 +15,7 @@ import { evenPaused } from '../../common/wants.ts';
 import { holderOf } from './holders.ts';
 import { bookieOn, type Observed } from './observed.ts';
 import type { BookkeeperOptions } from './options.ts';
-import { apiUrl } from './places.ts';
+import { apiCall } from './places.ts';
 import { isRegistered, type Registry, registryOf } from './registry.ts';
 import { type RestartHold, restartHoldIn } from './restart-hold.ts';
 
@@ -29,7 +29,7 @@ const endOf = (
   { volumes, unit }: Observed,
   registry: Registry,
 ): string | undefined => {
-  const isOwn = bookie === bookieOn(lastKnown(volumes)?.value ?? []);
+  const isOwn = bookie === bookieOn(volumes);
   const isNew = unit.kind === 'known' && unit.value.invocation !== invocation;
   const isOver = root ? rootNote().isEmpty(facts.state) : isNew;
   if (isOwn && isOver && isRegistered(bookie, registry))
@@ -53,15 +53,7 @@ export const recoveryStages = (
   const name = `${service}/recovery`;
   const call = (subject: string, path: string, because: string): DoWant => ({
     kind: 'do',
-    step: {
-      id: `${name}/api.call/${subject}`,
-      kind: 'api.call',
-      method: 'PUT',
-      url: apiUrl(listens, `autorecovery/${path}`),
-      timeoutMs,
-      accept: [],
-      because,
-    },
+    step: apiCall(`${name}/api.call/${subject}`, listens, `autorecovery/${path}`, because),
   });
   const registry = registryOf(zookeeper.nodes);
   const hold = restartHoldIn(zookeeper.nodes);

@@ -25,7 +25,7 @@ import { untilReached } from '../zookeeper/verdict-reach.ts';
 import { ledgerViewOf } from './copies/view.ts';
 import { cookieRefusal, cookieRepairs } from './desired-cookie.ts';
 import { drainedBecause, drainWants, stayWants } from './desired-drain.ts';
-import { completeCommand, initialiseCommand, renderFiles } from './desired-files.ts';
+import { renderFiles, shellCommand } from './desired-files.ts';
 import { firewallPackage, firewallStages, withDefaultUsers } from './desired-firewall.ts';
 import { lostStages } from './desired-lost.ts';
 import { mountRefusal, mountStages } from './desired-mounts.ts';
@@ -112,7 +112,7 @@ const afterStart = (
 
 /** A bookie that is still registered in ZooKeeper serves its clients, so it is not hung even if its HTTP port does not answer. */
 const hangIn = (input: Input, { unit, silent, volumes, zookeeper: { nodes } }: Observed): Hang => {
-  const id = bookieOn(lastKnown(volumes)?.value ?? []);
+  const id = bookieOn(volumes);
   const isGone = nodes !== undefined && id !== undefined && !isRegistered(id, registryOf(nodes));
   return hangOf(input, unit, silent === true && isGone);
 };
@@ -136,10 +136,12 @@ const metadataWants = (
   }
   const { user } = placesOf(options);
   const until = 'the metadata of BookKeeper is in ZooKeeper';
+  // `initnewcluster` fails if metadata exists. Its last step creates a znode that every tool also creates if it is missing. So
+  // `listledgers` completes an interrupted initialisation, and then has no ledgers to list.
   const command =
     metadata === 'half'
-      ? { subject: 'complete-metadata', argv: completeCommand(options) }
-      : { subject: 'initnewcluster', argv: initialiseCommand(options) };
+      ? { subject: 'complete-metadata', argv: shellCommand(options, 'listledgers') }
+      : { subject: 'initnewcluster', argv: shellCommand(options, 'initnewcluster') };
   return onceWants({ service, until, ...command, user }, facts, self);
 };
 
@@ -151,12 +153,7 @@ const withIdentity = (input: Input, facts: Facts, observed: Observed, at: Known)
   if (unfinished !== undefined) return [unfinished];
   const { servers } = found;
   const id = bookieIdOf(marker);
-  const seen = {
-    service,
-    roles: facts.roles,
-    members: facts.members,
-    view: ledgerViewOf(input, facts, observed),
-  };
+  const seen = { ...facts, service, view: ledgerViewOf(input, facts, observed) };
   const { memoryBytes } = facts.host;
   const { user, libraries } = placesOf(options);
   const statsProvider = observed.statsProviders[libraries] ?? null;
@@ -169,12 +166,13 @@ const withIdentity = (input: Input, facts: Facts, observed: Observed, at: Known)
     address: self.address,
     statsProvider,
   });
+  const unit = unitWant(seen, id, volumes, files);
   const { nodes } = observed.zookeeper;
   const runs = observed.unit.kind === 'known' && observed.unit.value.active === 'active';
   if (nodes === undefined) {
     const because = 'without ZooKeeper a bookie cannot start, and a running bookie takes no new ledgers';
     const wait = untilReached(observed.zookeeper, because, runs);
-    return [...files, ...(runs ? [unitWant(seen, id, volumes, files)] : []), wait];
+    return [...files, ...(runs ? [unit] : []), wait];
   }
   const registry = registryOf(nodes, id);
   if (registry.metadata !== 'there')
@@ -183,14 +181,13 @@ const withIdentity = (input: Input, facts: Facts, observed: Observed, at: Known)
   if (repairs.length > 0) return repairs;
   const leaving = leavingBecause(facts, self);
   const drained = drainedBecause(facts, leaving, volumes, registry);
-  if (drained !== undefined)
-    return [...files, { ...unitWant(seen, id, volumes, files), running: false, because: drained }];
+  if (drained !== undefined) return [...files, { ...unit, running: false, because: drained }];
   const refusal = runs ? undefined : cookieRefusal(id, volumes, registry);
   if (refusal !== undefined) return [refusal];
   const noted = holderWants(service, facts, self, id);
   if (noted.length > 0) return [...files, ...noted];
   const unmarked = volumes.filter((volume) => volume.marker.kind === 'absent').map(({ path }) => path);
-  const unit = unitWant(seen, id, volumes, files);
+
   const mending = restartWhenDamaged(unit, input, facts, observed, registry);
   return [
     ...writeMarkers({ service, user }, unmarked, marker, 'a further directory of the same bookie'),

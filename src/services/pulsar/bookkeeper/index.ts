@@ -28,7 +28,7 @@ const profile: Profile<BookkeeperOptions, Observed> = {
   publish: (input, observed, facts) => ({
     ...publishCopies(input, facts, observed),
     ...bookieReport.write({
-      bookie: bookieOn(lastKnown(observed.volumes)?.value ?? []) ?? null,
+      bookie: bookieOn(observed.volumes) ?? null,
       holds: lastKnown(observed.volumes)?.value.some(({ cookie }) => cookie !== undefined) ?? null,
       doubt: observed.doubt !== undefined || undefined,
       ...((observed.damage?.verification?.unreadable.length ?? 0) > 0 && {
@@ -51,7 +51,7 @@ const profile: Profile<BookkeeperOptions, Observed> = {
     leftToDrain,
     isDrained: (_input, _facts, { volumes, zookeeper: { nodes } }) => {
       const all = lastKnown(volumes)?.value ?? [];
-      const id = bookieOn(all);
+      const id = bookieOn(volumes);
       return id !== undefined && nodes !== undefined && isOutOfService(all, registryOf(nodes, id));
     },
     recovers: (_input, { at }, { zookeeper: { nodes, problems } }) =>

@@ -1,6 +1,8 @@
 /** Observations that only a bookie's checks need: its client port, its entries, and how its volumes are mounted. */
+
 import type { BaseFacts, ServicePorts } from '../../../engine/profile/profile.ts';
 import type { Files } from '../../../host/files/port.ts';
+import { capped } from '../../../lib/deadline.ts';
 import type { CallContext } from '../../../model/call.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { CanaryRepeater, type TimedCanary } from '../../common/canary-repeater.ts';
@@ -35,7 +37,7 @@ export const askPort = async (
       listen: evaluateClientPort({ kind: 'unreachable', because }, port),
       canary: { kind: 'none', because },
     };
-  const brief = { signal: ctx.signal, deadlineMs: Math.min(clientMs, ctx.deadlineMs) };
+  const brief = capped(ctx, clientMs);
   const [info, canary] = await Promise.all([
     lines.ask({ host, port, ...askInfo() }, brief),
     repeater.ask(host, lines, (through) => storeCanary(through, { host, port }, base.at.wall, ctx)),
@@ -86,7 +88,7 @@ export const observeBookieData = async (
   ctx: CallContext,
 ): Promise<BookieData> => {
   const { zookeeper, listens, state, unit } = observed;
-  const id = bookieOn(lastKnown(observed.volumes)?.value ?? []);
+  const id = bookieOn(observed.volumes);
   const host = lastKnown(base.identity)?.value.address;
   const names = zookeeper.nodes?.children[root];
   const runs = lastKnown(state)?.value.running === true;

@@ -1,11 +1,15 @@
 /** Observes this host's bookie: its unit, its volumes, the state that it reports, and its entries in ZooKeeper. */
+
 import type { BaseFacts, ProfileInput, ServicePorts } from '../../../engine/profile/profile.ts';
 import type { Files } from '../../../host/files/port.ts';
+import { capped } from '../../../lib/deadline.ts';
+import { isFields } from '../../../lib/json.ts';
 import type { CallContext } from '../../../model/call.ts';
 import { lastKnown, type Reading } from '../../../model/reading.ts';
 import type { UnitState } from '../../../model/units.ts';
 import { systemPaths } from '../../../model/volume.ts';
 import { needsCanary, startCanaryMs } from '../../common/desired-canary.ts';
+import { nft } from '../../common/firewall.ts';
 import { markerName, parseMarker } from '../../common/marker.ts';
 import {
   attempt,
@@ -26,7 +30,6 @@ import { serversIn, serversOf } from '../zookeeper/servers.ts';
 import { storeCanary } from './canary.ts';
 import { cookiePath, parseCookie } from './cookie.ts';
 import { observeCopies } from './copies/observe.ts';
-import { nft } from './desired-firewall.ts';
 import { observeDamage } from './doubt/observe.ts';
 import { exitCauseOf, fullJournalOf } from './exit-cause.ts';
 import { type BookieState, type BookieVolume, bookieOn, type Observed } from './observed.ts';
@@ -75,10 +78,9 @@ const observeVolume = async (files: Files, path: string): Promise<BookieVolume> 
 
 const stateOf = async (listens: Listens, { http }: ServicePorts, ctx: CallContext): Promise<BookieState> => {
   const url = apiUrl(listens, 'bookie/state');
-  const brief = { signal: ctx.signal, deadlineMs: Math.min(stateMs, ctx.deadlineMs) };
-  const { status, body } = await http.request({ method: 'GET', url }, brief);
+  const { status, body } = await http.request({ method: 'GET', url }, capped(ctx, stateMs));
   const parsed: unknown = status === 200 ? JSON.parse(body) : undefined;
-  if (typeof parsed !== 'object' || parsed === null || !('running' in parsed) || !('readOnly' in parsed))
+  if (!isFields(parsed) || !('running' in parsed) || !('readOnly' in parsed))
     throw new Error(`${url} is not a bookie: HTTP ${status}`);
   return { running: parsed.running === true, readOnly: parsed.readOnly === true };
 };
@@ -122,7 +124,7 @@ export const observe = async (
   const volumes = await attempt(base.at, () =>
     Promise.all(volumesOf(options).map((path) => observeVolume(ports.files, path))),
   );
-  const id = bookieOn(lastKnown(volumes)?.value ?? []);
+  const id = bookieOn(volumes);
   const { unit, settings, listens } = await started;
   const written = serversIn(settings);
   const { servers } = serversOf(options.zookeeper, config, base, written);
@@ -133,7 +135,7 @@ export const observe = async (
   const paths = options.racks === 'off' ? registryPaths(id) : withRacks(registryPaths(id));
   const host = lastKnown(base.identity)?.value.address;
   const isOnTrial = forPlan && host !== undefined && needsCanary(input.service, base.state, unit);
-  const brief = { ...ctx, deadlineMs: Math.min(startCanaryMs, ctx.deadlineMs) };
+  const brief = capped(ctx, startCanaryMs);
   const [
     damage,
     missing,

@@ -1,5 +1,7 @@
 /** The result of observing this host's bookie. Anything that could not be read is unknown, with the reason. Pure. */
+
 import type { Reading } from '../../../model/reading.ts';
+import { lastKnown } from '../../../model/reading.ts';
 import type { Canary } from '../../common/canary.ts';
 import type { Volume } from '../../common/desired-volumes.ts';
 import type { Marker } from '../../common/marker.ts';
@@ -63,8 +65,8 @@ export interface Observed extends ObservedServer<Listens>, ObservedCopies {
 export const bookieIdOf = ({ volume }: Pick<Marker, 'volume'>): string => `bookie-${volume.slice(0, 12)}`;
 
 /** The bookie id from the first volume; undefined while that volume has no marker. */
-export const bookieOn = (volumes: readonly BookieVolume[]): string | undefined => {
-  const marker = volumes[0]?.marker;
+export const bookieOn = (volumes: Observed['volumes']): string | undefined => {
+  const marker = lastKnown(volumes)?.value[0]?.marker;
   return marker?.kind === 'ok' ? bookieIdOf(marker.value) : undefined;
 };
 

@@ -1,4 +1,5 @@
 /** The paths and unit names of a bookie, depending on the layout of its distribution. */
+import type { StepOf } from '../../../model/step.ts';
 import type { Names } from '../../common/desired-listens.ts';
 import { type UnitPlaces, unitPlaces } from '../../common/places.ts';
 import { type Distribution, distributionOf, type KeysIn } from '../java/places.ts';
@@ -6,26 +7,20 @@ import type { BookkeeperOptions } from './options.ts';
 
 export const unit = unitPlaces('bookkeeper');
 export const { unitName } = unit;
+
+/** A unit that shares the bookie's environment and log directory. */
+export const helperUnit = (task: string): UnitPlaces => ({
+  ...unitPlaces(`bookkeeper-${task}`),
+  environmentPath: unit.environmentPath,
+  logDirectory: unit.logDirectory,
+});
+
 /** Runs while a bookie is drained, and copies its ledgers to the others. */
-export const copyingUnit: UnitPlaces = {
-  ...unit,
-  unitName: 'hostkeel-bookkeeper-copying.service',
-  unitPath: '/etc/systemd/system/hostkeel-bookkeeper-copying.service',
-};
-
+export const copyingUnit = helperUnit('copying');
 /** Runs while the bookie of a lost host is decommissioned. */
-export const lostUnit: UnitPlaces = {
-  ...unit,
-  unitName: 'hostkeel-bookkeeper-lost.service',
-  unitPath: '/etc/systemd/system/hostkeel-bookkeeper-lost.service',
-};
-
+export const lostUnit = helperUnit('lost');
 /** Runs while the bookie's copies are verified. */
-export const verifyingUnit: UnitPlaces = {
-  ...unit,
-  unitName: 'hostkeel-bookkeeper-verifying.service',
-  unitPath: '/etc/systemd/system/hostkeel-bookkeeper-verifying.service',
-};
+export const verifyingUnit = helperUnit('verifying');
 
 export interface Places extends Distribution {
   readonly config: string;
@@ -50,6 +45,16 @@ export const listensNames: Names<Listens> = {
 /** A URL of the bookie's HTTP API. */
 export const apiUrl = ({ http_bind, http_port }: Listens, path: string): string =>
   `http://${http_bind === '0.0.0.0' ? '127.0.0.1' : http_bind}:${http_port}/api/v1/${path}`;
+
+export const apiCall = (id: string, listens: Listens, path: string, because: string): StepOf<'api.call'> => ({
+  id,
+  kind: 'api.call',
+  method: 'PUT',
+  url: apiUrl(listens, path),
+  timeoutMs: 10_000,
+  accept: [],
+  because,
+});
 
 /** The bookie's directories. The first ledger directory carries its identity. */
 export const volumesOf = ({ ledgers, journal }: BookkeeperOptions): readonly string[] => [

@@ -47,6 +47,13 @@ export const responseIn = (packet: Buffer): { readonly status: number; readonly 
   return { status: Number(status), body: decodeMessage(response.bytes(operations.read[1])).bytes(4) };
 };
 
+/** For a single request, whose response is the answer. */
+export const asking = (request: Buffer) =>
+  ({ ...toBookie, line: request.toString('latin1'), encoding: 'latin1', packet: true }) as const;
+
+export const responseOf = (answer: { readonly text: string }) =>
+  responseIn(Buffer.from(answer.text, 'latin1').subarray(4));
+
 export const describeStatus = (status: number): string =>
   ({
     [statuses.noLedger]: 'no such ledger',

@@ -1,10 +1,10 @@
 /** The racks of bookies, as Pulsar keeps them in one znode: by group, then by bookie. Pure. */
+import type { Fields } from '../../../lib/json.ts';
 import { isFields, parseJson } from '../../../lib/json.ts';
 import type { ZnodePaths, Znodes } from '../zookeeper/znodes.ts';
 
 export const racksPath = '/bookies';
 
-type Fields = { readonly [name: string]: unknown };
 export type Racks = { readonly [group: string]: Fields };
 
 export const withRacks = (paths: ZnodePaths): ZnodePaths => ({

@@ -10,7 +10,7 @@ const lost = `${root}/underreplication/ledgers`;
 /** Each running autorecovery daemon has a vote here, and the first is the auditor. */
 const votes = `${root}/underreplication/auditorelection`;
 /** Exists while autorecovery is turned off. */
-const disabled = `${root}/underreplication/disable`;
+export const switchPath = `${root}/underreplication/disable`;
 
 /** BookKeeper separates the servers with a semicolon, where ZooKeeper's own clients use a comma. */
 export const metadataUri = (servers: readonly Server[]): string =>
@@ -32,7 +32,12 @@ export const underReplicatedPaths = (ledger: bigint): readonly string[] => {
 
 /** `id`: the bookie whose cookie is wanted. */
 export const registryPaths = (id?: string): ZnodePaths => ({
-  data: [`${root}/LAYOUT`, `${root}/INSTANCEID`, disabled, ...(id === undefined ? [] : [`${cookies}/${id}`])],
+  data: [
+    `${root}/LAYOUT`,
+    `${root}/INSTANCEID`,
+    switchPath,
+    ...(id === undefined ? [] : [`${cookies}/${id}`]),
+  ],
   children: [root, available, readOnly, cookies, lost, votes],
 });
 
@@ -75,7 +80,7 @@ export const registryOf = (nodes: Znodes, id?: string): Registry => {
     readOnly: (children[readOnly] ?? []).toSorted(),
     known: (children[cookies] ?? []).toSorted(),
     underReplicated: (children[lost] ?? []).length > 0,
-    recovers: data[disabled] === undefined,
+    recovers: data[switchPath] === undefined,
     hasAuditor: (children[votes] ?? []).length > 0,
   };
 };

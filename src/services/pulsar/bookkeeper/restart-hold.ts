@@ -3,8 +3,10 @@
  * would have all ledgers of its predecessor's bookie copied. The znode that turns autorecovery off says for whom and until when,
  * so any agent can end the hold, and none mistakes an operator's switch for one. Pure.
  */
+
 import * as z from 'zod';
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
+import { parseJson } from '../../../lib/json.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { rootNote } from '../../../model/root-replacement.ts';
@@ -17,9 +19,7 @@ import { recoveryDelay, zookeeperCommand } from './desired-files.ts';
 import { bookieOn, type Observed } from './observed.ts';
 import type { BookkeeperOptions } from './options.ts';
 import { placesOf } from './places.ts';
-import { root } from './registry.ts';
-
-const switchPath = `${root}/underreplication/disable`;
+import { switchPath } from './registry.ts';
 
 /** `invocation`: of the process that is to end. `until`: ms since 1970. `root`: its host is to get a new root volume. */
 const holdSchema = z.object({
@@ -31,14 +31,8 @@ const holdSchema = z.object({
 export type RestartHold = z.output<typeof holdSchema>;
 
 /** Undefined if autorecovery is on, or was turned off for another reason. */
-export const restartHoldIn = (nodes: Znodes | undefined): RestartHold | undefined => {
-  const text = nodes?.data[switchPath];
-  try {
-    return text === undefined ? undefined : holdSchema.parse(JSON.parse(text));
-  } catch {
-    return undefined;
-  }
-};
+export const restartHoldIn = (nodes: Znodes | undefined): RestartHold | undefined =>
+  holdSchema.safeParse(parseJson(nodes?.data[switchPath] ?? '')).data;
 
 /** A failure costs only needless copying, so it must not roll the restart's settings back. */
 const atBest = 'timeout 50 "$@" || true';
@@ -85,7 +79,7 @@ export const rootHoldStages = (
   observed: Observed,
 ): readonly DesiredStage[] => {
   const { until } = rootNote().read(state);
-  const bookie = bookieOn(lastKnown(observed.volumes)?.value ?? []);
+  const bookie = bookieOn(observed.volumes);
   if (until === undefined || bookie === undefined || restartHoldIn(observed.zookeeper.nodes)?.until === until)
     return [];
   const name = `${service}/new-root`;

@@ -1,12 +1,14 @@
 /** Asks a bookie for entries that the metadata says it has. BookKeeper's auditor does that once a week. */
+
 import type { Lines } from '../../../host/tcp/port.ts';
+import { capped } from '../../../lib/deadline.ts';
 import type { CallContext } from '../../../model/call.ts';
 import { canaryMs } from '../../common/canary.ts';
 import type { Server } from '../zookeeper/servers.ts';
 import { type Walk, walkAt } from '../zookeeper/walk.ts';
 import { below, isLedger, ledgerAt } from './copies/ledgers.ts';
 import { type Share, shareOf } from './ledger.ts';
-import { describeStatus, readRequest, responseIn, statuses, toBookie } from './protocol.ts';
+import { asking, describeStatus, readRequest, responseOf, statuses } from './protocol.ts';
 import { root } from './registry.ts';
 
 export interface Sample {
@@ -63,15 +65,11 @@ const statusOf = async (
   { entry }: Share,
   ctx: CallContext,
 ): Promise<number | undefined> => {
-  const line = readRequest({ ledger: ledgerAt(path), entry }).toString('latin1');
-  const brief = { signal: ctx.signal, deadlineMs: Math.min(canaryMs, ctx.deadlineMs) };
-  const answer = await lines.ask(
-    { host, port, ...toBookie, line, encoding: 'latin1', packet: true, maxBytes: errorBytes },
-    brief,
-  );
+  const read = asking(readRequest({ ledger: ledgerAt(path), entry }));
+  const answer = await lines.ask({ host, port, ...read, maxBytes: errorBytes }, capped(ctx, canaryMs));
   if (answer.kind !== 'answer') return answer.kind === 'too-long' ? statuses.ok : undefined;
   try {
-    const { status } = responseIn(Buffer.from(answer.text, 'latin1').subarray(4));
+    const { status } = responseOf(answer);
     return [statuses.ok, statuses.noLedger, statuses.noEntry, statuses.io].some((known) => known === status)
       ? status
       : undefined;
@@ -83,8 +81,7 @@ const statusOf = async (
 /** Samples the bookie's ledgers. Undefined if they cannot be read from ZooKeeper, or if no answer is conclusive. */
 export const takeSample = async (sampling: Sampling, ctx: CallContext): Promise<Sample | undefined> => {
   const { lines, from, bookie, seed, again } = sampling;
-  const brief = { signal: ctx.signal, deadlineMs: Math.min(canaryMs, ctx.deadlineMs) };
-  const found = await walkAt(lines, from, someLedgers(sampling), brief);
+  const found = await walkAt(lines, from, someLedgers(sampling), capped(ctx, canaryMs));
   if (found === undefined) return undefined;
   const own = [...found].flatMap(([path, metadata]) => {
     const share = shareOf(metadata, bookie.id);

@@ -12,13 +12,10 @@ import type { Znodes } from '../zookeeper/znodes.ts';
 import { rackOf, racksIn } from './racks.ts';
 import { registryOf } from './registry.ts';
 
-const countsOf = (
-  zones: readonly (string | undefined)[],
-): readonly (readonly [zone: string, count: number])[] =>
-  [...Map.groupBy(zones.flatMap((zone) => zone ?? []).toSorted(), (zone) => zone)].map(([zone, all]) => [
-    zone,
-    all.length,
-  ]);
+const countsOf = (zones: readonly (string | undefined)[]) => {
+  const byZone = Map.groupBy(zones.flatMap((zone) => zone ?? []).toSorted(), (zone) => zone);
+  return [...byZone].map(([zone, all]) => [zone, all.length] as const);
+};
 
 /** The members that hold a slot of this cluster's ZooKeeper. A group may have more hosts than that. One that its launch hook holds serves already. */
 export const ensembleMembers = (

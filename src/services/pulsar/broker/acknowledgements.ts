@@ -4,10 +4,10 @@
  */
 
 import type { Premise } from '../../../cluster/reports/pulsar-premises.ts';
-import { type Fields, isFields, parseJson } from '../../../lib/json.ts';
+import type { Fields } from '../../../lib/json.ts';
 import type { CheckVerdict } from '../../common/check-verdict.ts';
 import { definePulsarCheck } from '../define-check.ts';
-import { type Admin, statsLimits } from './stuck-topics.ts';
+import { type Admin, fieldsAt, statsLimits } from './stuck-topics.ts';
 import { type Gapped, gapsIn, namespaceOf } from './topic-stats.ts';
 
 export const gapsSetting = 'managedLedgerMaxUnackedRangesToPersist';
@@ -30,9 +30,7 @@ export interface Gaps {
 export const readGaps = async (admin: Admin, stats: Fields): Promise<Gaps | undefined> => {
   const all = gapsIn(stats);
   if (all.length === 0) return { limit: Number.POSITIVE_INFINITY, subscriptions: [] };
-  const answer = await admin('GET', 'brokers/configuration/runtime', statsLimits).catch(() => undefined);
-  const settings = answer?.status === 200 ? parseJson(answer.body) : undefined;
-  const limit = isFields(settings) ? Number(settings[gapsSetting]) : Number.NaN;
+  const limit = Number((await fieldsAt(admin, 'brokers/configuration/runtime', statsLimits))?.[gapsSetting]);
   if (Number.isNaN(limit)) return undefined;
   return { limit, subscriptions: all.filter(({ gaps }) => gaps >= nearShare * limit) };
 };

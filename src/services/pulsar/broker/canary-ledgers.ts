@@ -1,6 +1,8 @@
 /** Finds what the canary's namespace has stored in ledgers that no running bookie has. Pure. */
+
 import { parseLedger, writeSetsOf } from '../bookkeeper/ledger.ts';
 import { isRegistered, type Registry, root } from '../bookkeeper/registry.ts';
+import { isCompressed } from '../loss/topic-metadata.ts';
 import { decodeMessage, type Message } from '../protobuf.ts';
 import type { Walk } from '../zookeeper/walk.ts';
 import { canaryNamespace } from './canary-topics.ts';
@@ -57,12 +59,11 @@ const ledgerPathOf = (ledger: bigint): string =>
         .padStart(19, '0')
         .replace(/(...)(.{4})(.{4})(.{4})/, `${root}/$1/$2/$3/$4/L`);
 
-/** Brokers can be told to compress these znodes. Such a one begins with this, and is not read. */
-const compressed = '\x47\x78';
-
+/** Brokers can be told to compress these znodes. Such a one is not read. */
 const ledgerPaths = ({ ledgersIn }: Index, data = ''): readonly string[] => {
   try {
-    const ledgers = data.startsWith(compressed) ? [] : ledgersIn(decodeMessage(Buffer.from(data, 'latin1')));
+    const bytes = Buffer.from(data, 'latin1');
+    const ledgers = isCompressed(bytes) ? [] : ledgersIn(decodeMessage(bytes));
     return ledgers.flatMap((ledger) => (ledger === undefined || ledger < 0n ? [] : [ledgerPathOf(ledger)]));
   } catch (error) {
     if (error instanceof RangeError) return [];

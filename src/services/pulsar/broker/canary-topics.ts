@@ -2,8 +2,11 @@
  * The topics of the brokers' canary. They are a fixed set in one ordinary namespace, so replaced hosts leave nothing behind. A
  * broker takes the first one that no other broker owns. Pure.
  */
+
 import { sha256 } from '../../../lib/sha256.ts';
+import type { Facts } from '../../../model/facts.ts';
 import type { Znodes } from '../zookeeper/znodes.ts';
+import { agentToken } from './token.ts';
 
 /** Every cluster has this tenant. Brokers treat only `pulsar/system` and their heartbeat namespaces specially. */
 export const canaryNamespace = 'pulsar/hostkeel';
@@ -31,6 +34,13 @@ export const canaryPolicies = (cluster: string): object => ({
 /** Whether the canary's namespace is missing. `nodes` were read with `canaryPoliciesPath`. False while ZooKeeper cannot be read. */
 export const lacksCanaryNamespace = (nodes: Znodes | undefined): boolean =>
   nodes !== undefined && nodes.data[canaryPoliciesPath] === undefined;
+
+/** For the canary of the broker of that name. */
+export const trialOf = (facts: Pick<Facts, 'at' | 'secrets'>, name: string, nodes: Znodes | undefined) => ({
+  wall: facts.at.wall,
+  token: agentToken(facts),
+  topics: canaryTopics(name, nodes),
+});
 
 /** The canary's topics, in the order in which they are tried on this broker. */
 export const canaryTopics = (name: string, nodes: Znodes | undefined): readonly string[] => {

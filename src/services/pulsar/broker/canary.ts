@@ -2,9 +2,11 @@
  * Has a broker answer a lookup, take a message and deliver it, in the protocol of its clients (PulsarApi.proto).
  * The subscription is not durable, so nothing is retained.
  */
+
 import type { Lines } from '../../../host/tcp/port.ts';
 import type { CallContext } from '../../../model/call.ts';
 import { type Secret, withoutSecrets } from '../../../model/secret.ts';
+import type { Dialogue } from '../../common/canary.ts';
 import { type Canary, type CanaryStep, runCanary } from '../../common/canary.ts';
 import type { Message } from '../protobuf.ts';
 import type { Server } from '../zookeeper/servers.ts';
@@ -150,13 +152,22 @@ const dialogue = (broker: Broker, { wall, token, topics = [] }: Trial): ((packet
   };
 };
 
-export const messageCanary = (
+/** Greets the broker, and hands its answers to `onPacket`. */
+export const talkTo = (
   lines: Lines,
-  broker: Broker,
+  { name: _, behind, ...place }: Broker,
+  token: Secret | undefined,
+  onPacket: Dialogue['onPacket'],
+  ctx: CallContext,
+): Promise<Canary> =>
+  runCanary(lines, { ...place, service: 'broker', ...handshake(token, behind), onPacket }, ctx);
+
+export const messageCanary = async (
+  lines: Lines,
+  broker: Broker | undefined,
   trial: Trial,
   ctx: CallContext,
 ): Promise<Canary> => {
-  const { name: _, behind, ...place } = broker;
-  const opening = { ...place, service: 'broker', ...handshake(trial.token, behind) };
-  return runCanary(lines, { ...opening, onPacket: dialogue(broker, trial) }, ctx);
+  if (broker === undefined) return { kind: 'none', because: 'its address could not be read from ZooKeeper' };
+  return talkTo(lines, broker, trial.token, dialogue(broker, trial), ctx);
 };

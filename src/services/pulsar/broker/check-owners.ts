@@ -4,11 +4,10 @@ import type { BaseFacts } from '../../../engine/profile/profile.ts';
 import type { Lines } from '../../../host/tcp/port.ts';
 import type { CallContext } from '../../../model/call.ts';
 import { lastKnown } from '../../../model/reading.ts';
-import { runCanary } from '../../common/canary.ts';
 import type { CheckVerdict } from '../../common/check-verdict.ts';
 import { definePulsarCheck } from '../define-check.ts';
 import { readMore } from '../zookeeper/reach.ts';
-import { handshake } from './commands.ts';
+import { talkTo } from './canary.ts';
 import { brokerIn, brokerPath, brokersPath, type Observed } from './observed.ts';
 import { agentToken } from './token.ts';
 import { answersOf, brokerHosts, isAt } from './verdict-messages.ts';
@@ -36,10 +35,9 @@ export const checkOwners = async (
   if (suspects === undefined || nodes === undefined) return [];
   const greeted = suspects
     .flatMap((name) => brokerIn(nodes, name) ?? [])
-    .map(async ({ name, ...place }) => {
-      const opening = { ...place, service: 'broker', ...handshake(agentToken(base)) };
-      const { kind } = await runCanary(lines, { ...opening, onPacket: () => ({ kind: 'done' }) }, ctx);
-      return kind === 'none' || kind === 'hangs' ? [name] : [];
+    .map(async (broker) => {
+      const { kind } = await talkTo(lines, broker, agentToken(base), () => ({ kind: 'done' }), ctx);
+      return kind === 'none' || kind === 'hangs' ? [broker.name] : [];
     });
   const dead = (await Promise.all(greeted)).flat().toSorted();
   if (dead.length === 0) return [say('pass', 'each answers', 'to its agent, or to this host')];

@@ -5,7 +5,6 @@
 import type { BaseFacts, Check, ProfileInput, ServicePorts } from '../../../engine/profile/profile.ts';
 import type { CallContext } from '../../../model/call.ts';
 import { lastKnown } from '../../../model/reading.ts';
-import type { Canary } from '../../common/canary.ts';
 import { CanaryRepeater, type TimedCanary } from '../../common/canary-repeater.ts';
 import { type CheckVerdict, timed } from '../../common/check-verdict.ts';
 import { unlessSlow, withDelay } from '../../common/verdict-delay.ts';
@@ -19,7 +18,7 @@ import { evaluateZookeeper } from '../zookeeper/verdict-reach.ts';
 import { evaluateAcknowledgements, gapsPremise, worstGaps } from './acknowledgements.ts';
 import { keepPremises } from './announcing.ts';
 import { messageCanary } from './canary.ts';
-import { canaryTopics } from './canary-topics.ts';
+import { trialOf } from './canary-topics.ts';
 import { checkExpiry } from './check-expiry.ts';
 import { checkOwners } from './check-owners.ts';
 import { checkOwnTopics, evaluateSurveys, surveyAll } from './check-topics.ts';
@@ -29,7 +28,7 @@ import { brokerIn, brokerPath, metadataOf, type Observed } from './observed.ts';
 import { type BrokerOptions, clusterOf } from './options.ts';
 import { keysIn, placesOf, unitName } from './places.ts';
 import { configuredPremises } from './premises.ts';
-import { agentToken, byOwnToken, deniedBecause } from './token.ts';
+import { byOwnToken, deniedBecause } from './token.ts';
 import { type AskedBroker, answersOf, brokerHosts, evaluateMessages } from './verdict-messages.ts';
 import {
   type BrokerDependencies,
@@ -157,13 +156,8 @@ export const cluster: Check<BrokerOptions> = (input, base, ports, ctx) =>
     const hosts = brokerHosts(input.service, base, observed);
     const nodes = await read({ data: names.map(brokerPath) });
     const asked = names.map(async (name): Promise<AskedBroker> => {
-      const broker = brokerIn(nodes, name);
-      const topics = canaryTopics(name, observed.zookeeper.nodes);
-      const trial = { wall: base.at.wall, token: agentToken(base), topics };
-      const canary: Canary =
-        broker === undefined
-          ? { kind: 'none', because: 'its address could not be read from ZooKeeper' }
-          : await messageCanary(ports.lines, broker, trial, ctx);
+      const trial = trialOf(base, name, observed.zookeeper.nodes);
+      const canary = await messageCanary(ports.lines, brokerIn(nodes, name), trial, ctx);
       return { name, canary: byOwnToken(input.options, canary), answers: answersOf(hosts, name) };
     });
     const [brokers, topics, stored, { orphaned, ensembles, tenants }] = await Promise.all([

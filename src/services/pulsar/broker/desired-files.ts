@@ -1,4 +1,5 @@
 /** Renders the broker's configuration, memory settings and systemd unit. */
+
 import type { FileWant } from '../../../model/want.ts';
 import { shareOf, textFile, unitFile } from '../../common/desired-files.ts';
 import { mib, type Settings } from '../../common/options.ts';
@@ -12,10 +13,12 @@ import {
   propertiesFile,
   pulsarLogging,
   shortLived,
+  toolOf,
 } from '../java/desired-files.ts';
 import { givenIn } from '../security/given.ts';
 import { acceptsOn } from '../security/posture.ts';
-import { nameOfServer, type Server } from '../zookeeper/servers.ts';
+import type { Server } from '../zookeeper/servers.ts';
+import { storeUrl } from '../zookeeper/servers.ts';
 import { listenerSettings } from './listeners.ts';
 import type { BrokerOptions } from './options.ts';
 import { placesOf, unit } from './places.ts';
@@ -65,9 +68,6 @@ export interface FilesInput {
 
 /** How long a stopping broker may take to hand over its topics, s. */
 const drainSeconds = 60;
-
-/** The broker separates the servers with a comma, where BookKeeper uses a semicolon. */
-const storeUrl = (servers: readonly Server[]): string => `zk:${servers.map(nameOfServer).join(',')}`;
 
 /** A port without a value is closed; one that is left out has its default. */
 const portSettings = (options: BrokerOptions): Settings => {
@@ -147,16 +147,15 @@ export const initialiseCommand = ({
   servers,
   address,
 }: Omit<FilesInput, 'memoryBytes'>): readonly string[] => {
-  const { home, libraries } = placesOf(options);
+  const places = placesOf(options);
   const host = options.public_host ?? address;
-  return [
-    options.java,
+  const flags = [
     ...shortLived,
     ...clientProperties,
     ...givenIn(options).properties,
-    ...onceLogging(home),
-    '-cp',
-    `${home}/conf:${libraries}/*`,
+    ...onceLogging(places.home),
+  ];
+  return toolOf(options.java, places, flags, [
     'org.apache.pulsar.PulsarClusterMetadataSetup',
     '--cluster',
     cluster,
@@ -178,5 +177,5 @@ export const initialiseCommand = ({
           '--broker-service-url-tls',
           `pulsar+ssl://${host}:${options.tls_port}`,
         ]),
-  ];
+  ]);
 };

@@ -1,4 +1,5 @@
 /** Deletes the topics of the canary that have lost a ledger. They hold nothing of value, and brokers create them again. Pure. */
+
 import type { Facts } from '../../../model/facts.ts';
 import { field } from '../../../model/fields.ts';
 import { declareNote } from '../../../model/note.ts';
@@ -8,6 +9,7 @@ import { sideStage } from '../../common/desired-stage.ts';
 import { note } from '../../common/desired-steps.ts';
 import { type LostPart, policiesTopic } from './canary-ledgers.ts';
 import { canaryNamespace } from './canary-topics.ts';
+import { adminCall } from './desired-call.ts';
 import type { Observed } from './observed.ts';
 
 export const brokerReport = declareReport('A broker', {
@@ -35,20 +37,16 @@ export const mendingStages = (
   if (admin === undefined || lostParts.length === 0 || !isDue) return [];
   const name = `${service}/canary-ledgers`;
   const because = 'no running bookie has one of its ledgers, and it holds only test messages';
-  const deletion = (part: LostPart): Want => ({
-    kind: 'do',
-    step: {
+  const deletion = (part: LostPart): Want =>
+    adminCall(admin, {
       id: `${name}/api.call/${part.kind}-${part.topic}`,
-      kind: 'api.call',
       method: 'DELETE',
-      ...admin,
-      url: `${admin.url}${pathOf(part)}?force=true&authoritative=true`,
+      path: `${pathOf(part)}?force=true&authoritative=true`,
       timeoutMs,
       // Another broker owns it, or has deleted it.
-      accept: [307, 404].map((status) => ({ status, bodyIncludes: '' })),
+      accept: [307, 404],
       because,
-    },
-  });
+    });
   // To delete a topic, a broker reads its policies.
   const first = lostParts.filter(({ topic }) => topic === policiesTopic);
   return [

@@ -5,10 +5,10 @@ import { lastKnown } from '../../../model/reading.ts';
 import type { DesiredStage } from '../../../model/want.ts';
 import { sideStage } from '../../common/desired-stage.ts';
 import type { Settings } from '../../common/options.ts';
-import { waitFor } from '../../common/wants.ts';
 import type { Base } from '../java/desired-defaults.ts';
 import { frameFor, usualMessageBytes } from '../java/message-size.ts';
 import { settingsIn } from '../origin/given.ts';
+import { idleWait } from '../waits.ts';
 import { gapsSetting, safeGaps } from './acknowledgements.ts';
 import type { Observed } from './observed.ts';
 import type { BrokerOptions } from './options.ts';
@@ -86,8 +86,6 @@ export const messageSizeStages = (
     ? 'the broker keeps its maxMessageSize until then'
     : 'such a message blocks its topic';
   const because = `${meanwhile}; bookies of another configuration need the setting nettyMaxFrameSizeBytes: ${frameFor(bytes)}`;
-  const wait = waitFor('barrier', `all bookies take messages of ${bytes} bytes`, whom, because);
-  return [
-    sideStage({ service, name: `${service}/message-size`, timeoutMs: 10_000 }, [{ ...wait, idle: true }]),
-  ];
+  const wait = idleWait(`all bookies take messages of ${bytes} bytes`, whom, because);
+  return [sideStage({ service, name: `${service}/message-size`, timeoutMs: 10_000 }, [wait])];
 };

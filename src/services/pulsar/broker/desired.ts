@@ -1,4 +1,5 @@
 /** The desired state of a broker. It is level-triggered, and stops at the first thing that cannot be observed yet. Pure. */
+
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { Identity } from '../../../model/membership.ts';
@@ -16,10 +17,12 @@ import type { Registry } from '../bookkeeper/registry.ts';
 import { baseOf } from '../java/desired-defaults.ts';
 import { stageOf } from '../java/desired-stage.ts';
 import { givenIn } from '../security/given.ts';
+import { idleWait } from '../waits.ts';
 import { incomplete, type Server, sampleServers, serversOf } from '../zookeeper/servers.ts';
 import { untilReached } from '../zookeeper/verdict-reach.ts';
 import { announceRedelivery } from './announcing.ts';
 import { canaryNamespace, canaryPolicies, lacksCanaryNamespace } from './canary-topics.ts';
+import { adminCall } from './desired-call.ts';
 import { initialiseCommand, renderFiles } from './desired-files.ts';
 import { mendingStages } from './desired-mending.ts';
 import { needsRollback, refusalStages, whileWithdrawn } from './desired-refusal.ts';
@@ -71,22 +74,16 @@ const canaryStages = (input: Input, facts: Facts, observed: Observed): readonly 
   if (admin === undefined || version.kind === 'unknown' || !metadataOf(zookeeper, cluster)?.initialised)
     return [];
   const name = `${service}/canary`;
-  const creation: Want = {
-    kind: 'do',
-    step: {
-      id: `${name}/api.call/namespace`,
-      kind: 'api.call',
-      method: 'PUT',
-      ...admin,
-      url: `${admin.url}namespaces/${canaryNamespace}`,
-      headers: { 'content-type': 'application/json' },
-      body: JSON.stringify(canaryPolicies(cluster)),
-      timeoutMs,
-      // Another host was first.
-      accept: [{ status: 409, bodyIncludes: '' }],
-      because: 'brokers are tested on the topics of this namespace',
-    },
-  };
+  const creation = adminCall(admin, {
+    id: `${name}/api.call/namespace`,
+    method: 'PUT',
+    path: `namespaces/${canaryNamespace}`,
+    body: canaryPolicies(cluster),
+    timeoutMs,
+    // Another host was first.
+    accept: [409],
+    because: 'brokers are tested on the topics of this namespace',
+  });
   return [sideStage({ service, name, timeoutMs }, [creation])];
 };
 
@@ -126,7 +123,7 @@ const untilBookies = (ensemble: number, { writable, readOnly, known }: Registry)
   const whom = away.length === 0 ? [more] : away;
   const because = `${writable.length} do, ${readOnly.length} are read-only, and a topic is spread over ${ensemble}`;
   // Idle wait: bookies apply the settings that fix full disks in turns, and would otherwise wait for this host to be well.
-  return [{ ...waitFor('barrier', `${ensemble} bookies take writes`, whom, because), idle: true }];
+  return [idleWait(`${ensemble} bookies take writes`, whom, because)];
 };
 
 /** What must be there before the first start. */

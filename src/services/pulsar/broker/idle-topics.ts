@@ -2,12 +2,13 @@
  * Loads the topics that no broker has loaded. A broker expires messages, applies the retention and replicates only for those that
  * it has, and after a restart or an unload only a client would bring them back.
  */
+
 import { batches } from '../../../lib/batches.ts';
-import { isFields, parseJson } from '../../../lib/json.ts';
 import { messageOf } from '../../../lib/message.ts';
+import { decoded } from '../bookkeeper/copies/owner.ts';
 import { systemTenants } from '../tenants/options.ts';
 import type { ReadMore } from '../zookeeper/reach.ts';
-import { type Admin, statsLimits } from './stuck-topics.ts';
+import { type Admin, fieldsAt, statsLimits } from './stuck-topics.ts';
 import { loadedIn, rotated } from './topic-stats.ts';
 
 export interface Brokers {
@@ -44,9 +45,6 @@ const loadLimits = { ms: 15_000, maxBytes: statsLimits.maxBytes };
 /** To the leader, then to the broker that it chooses, then to one that was quicker. */
 const mostRedirects = 3;
 
-/** Names in ZooKeeper are encoded as in a form. */
-const decoded = (name: string): string => new URLSearchParams(`name=${name}`).get('name') ?? name;
-
 /** Brokers load their own topics when they need them. */
 const isInternal = (name: string): boolean =>
   /^__(change_events|transaction_)|__transaction_pending_ack$/.test(name);
@@ -75,11 +73,8 @@ const listTopics = async (read: ReadMore, namespaces: readonly string[]): Promis
 };
 
 /** A broker that does not tell counts as having none. Asking for a loaded topic does no harm. */
-const loadedOn = async (admin: Admin): Promise<readonly string[]> => {
-  const answer = await admin('GET', 'broker-stats/topics', loadLimits).catch(() => undefined);
-  const stats = answer?.status === 200 ? parseJson(answer.body) : undefined;
-  return isFields(stats) ? loadedIn(stats) : [];
-};
+const loadedOn = async (admin: Admin): Promise<readonly string[]> =>
+  loadedIn((await fieldsAt(admin, 'broker-stats/topics', loadLimits)) ?? {});
 
 /** The statistics of a topic make its owner load it, and create none. Returns why that failed. */
 const load = async (brokers: Brokers, first: Admin, { path }: Listed): Promise<string | undefined> => {

@@ -1,4 +1,5 @@
 /** Observes what tells a broker's own fault from a shared one: the canary's ledgers, and the other brokers. */
+
 import type { BaseFacts, ProfileInput } from '../../../engine/profile/profile.ts';
 import type { Lines } from '../../../host/tcp/port.ts';
 import { withDeadline } from '../../../lib/deadline.ts';
@@ -11,12 +12,11 @@ import { type Reached, readMore } from '../zookeeper/reach.ts';
 import { walkAt } from '../zookeeper/walk.ts';
 import { messageCanary } from './canary.ts';
 import { findLostParts } from './canary-ledgers.ts';
-import { canaryTopics } from './canary-topics.ts';
+import { trialOf } from './canary-topics.ts';
 import { brokerReport } from './desired-mending.ts';
 import { refusalNote } from './desired-refusal.ts';
 import { brokerIn, brokerPath, metadataOf, type Observed } from './observed.ts';
 import { type BrokerOptions, clusterOf } from './options.ts';
-import { agentToken } from './token.ts';
 import { isAt } from './verdict-messages.ts';
 
 const tryBrokers = async (
@@ -26,16 +26,10 @@ const tryBrokers = async (
   ctx: CallContext,
 ): Promise<readonly Canary['kind'][]> => {
   const nodes = await readMore(lines, zookeeper, ctx)({ data: names.map(brokerPath) });
-  const tried = names.map(async (name) => {
-    const broker = brokerIn(nodes, name);
-    const trial = {
-      wall: base.at.wall,
-      token: agentToken(base),
-      topics: canaryTopics(name, zookeeper.nodes),
-    };
-    return broker === undefined ? 'none' : (await messageCanary(lines, broker, trial, ctx)).kind;
-  });
-  return Promise.all(tried);
+  const tried = names.map((name) =>
+    messageCanary(lines, brokerIn(nodes, name), trialOf(base, name, zookeeper.nodes), ctx),
+  );
+  return (await Promise.all(tried)).map(({ kind }) => kind);
 };
 
 /** Asks nothing in a healthy cluster, nor while ZooKeeper or too many bookies are missing. */

@@ -1,5 +1,7 @@
 /** Observes this host's broker, its ZooKeeper and the bookies that are registered there. */
+
 import type { BaseFacts, ProfileInput, ServicePorts } from '../../../engine/profile/profile.ts';
+import { capped } from '../../../lib/deadline.ts';
 import type { CallContext } from '../../../model/call.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Canary } from '../../common/canary.ts';
@@ -14,13 +16,13 @@ import { type Purpose, reach } from '../zookeeper/reach.ts';
 import { serversIn, serversOf } from '../zookeeper/servers.ts';
 import { keptPremises } from './announcing.ts';
 import { messageCanary } from './canary.ts';
-import { canaryTopics } from './canary-topics.ts';
+import { trialOf } from './canary-topics.ts';
 import { messageBytesIn } from './desired-settings.ts';
 import { observeCauses } from './observe-causes.ts';
 import { brokerIn, type Observed, pathsFor } from './observed.ts';
 import { type BrokerOptions, clusterOf } from './options.ts';
 import { acceptsOf, type Listens, listensNames, placesOf, unitName, webPlace } from './places.ts';
-import { agentToken, byNewFiles, byOwnToken, isAccessDenied, withBearerToken } from './token.ts';
+import { agentToken, byNewFiles, byOwnToken, getAsAgent, isAccessDenied } from './token.ts';
 
 type Input = ProfileInput<BrokerOptions>;
 
@@ -32,13 +34,10 @@ const versionOf = async (
   listens: Listens,
   base: BaseFacts,
   { http, files }: ServicePorts,
-  { signal, deadlineMs }: CallContext,
+  ctx: CallContext,
 ): Promise<string> => {
   const place = webPlace(options, listens, 'brokers/version');
-  const { status, body } = await withBearerToken(agentToken(base), http).request(
-    { method: 'GET', ...place },
-    { signal, deadlineMs: Math.min(answerMs, deadlineMs) },
-  );
+  const { status, body } = await getAsAgent(base, http, place, capped(ctx, answerMs));
   if (isAccessDenied(status))
     return (await installedVersion(files, placesOf(options), 'pulsar-broker')) ?? 'not told';
   if (status !== 200) throw new Error(`${place.url}: HTTP ${status}`);
@@ -64,11 +63,7 @@ export const ownCanary = async (
     return { kind: 'none', because: 'this host has no address yet' };
   const tlsPort = acceptsOf(options) === 'plain' ? undefined : options.tls_port;
   const broker = brokerIn(zookeeper.nodes, name) ?? { name, host, port: options.port, tlsPort };
-  const topics = canaryTopics(name, zookeeper.nodes);
-  return byOwnToken(
-    options,
-    await messageCanary(lines, broker, { wall: base.at.wall, token: agentToken(base), topics }, ctx),
-  );
+  return byOwnToken(options, await messageCanary(lines, broker, trialOf(base, name, zookeeper.nodes), ctx));
 };
 
 /** Observes what both plans and checks need. Never throws, unless the caller aborts. */
@@ -102,7 +97,7 @@ export const observe = async (
 ): Promise<Observed> => {
   const seen = await observeBroker(input, base, ports, ctx, 'plan');
   const isOnTrial = seen.version.kind === 'known' && needsCanary(input.service, base.state, seen.unit);
-  const brief = { signal: ctx.signal, deadlineMs: Math.min(startCanaryMs, ctx.deadlineMs) };
+  const brief = capped(ctx, startCanaryMs);
   const places = placesOf(input.options);
   const bytes = messageBytesIn(input.options.settings);
   // A bookie that restarts may come back with its old limit. A new broker cannot wait for it: large messages may be stored.

@@ -1,8 +1,8 @@
 /** The result of observing this host's broker, and the metadata that the broker depends on. */
+
 import type { Premise } from '../../../cluster/reports/pulsar-premises.ts';
 import { isFields, parseJson, scalarText } from '../../../lib/json.ts';
 import type { Reading } from '../../../model/reading.ts';
-import type { StepOf } from '../../../model/step.ts';
 import type { Canary } from '../../common/canary.ts';
 import type { FrameAnswers } from '../bookkeeper/frame-limit.ts';
 import { type Registry, registryOf, registryPaths } from '../bookkeeper/registry.ts';
@@ -12,12 +12,13 @@ import type { ZnodePaths, Znodes } from '../zookeeper/znodes.ts';
 import type { Broker } from './canary.ts';
 import type { LostPart } from './canary-ledgers.ts';
 import { canaryPoliciesPath } from './canary-topics.ts';
+import type { AdminAccess } from './desired-call.ts';
 import { namespacePaths, orphanedPreset } from './namespaces.ts';
 import type { Listens } from './places.ts';
 
 export interface Observed extends ObservedServer<Listens> {
-  /** How the running process lets the agent into its admin API. Absent in a check. */
-  readonly admin?: Pick<StepOf<'api.call'>, 'url' | 'trust' | 'bearer'>;
+  /** Absent in a check. */
+  readonly admin?: AdminAccess;
   /** Whether the bookies take its largest message. They are asked only if that is larger than usual. */
   readonly frames?: FrameAnswers;
   /** The version that its web port reports, or the installed one if access is denied. No proof that messages flow. */

@@ -2,8 +2,8 @@
  * Unloads this broker's topics after ledgers were copied to other bookies. A broker does not watch the metadata of a ledger that it
  * has open, so it would go on asking the former ones (apache/bookkeeper#4613).
  */
+
 import type { BaseFacts, Profile, ProfileInput, ServicePorts } from '../../../engine/profile/profile.ts';
-import { isFields, parseJson } from '../../../lib/json.ts';
 import type { CallContext } from '../../../model/call.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { field } from '../../../model/fields.ts';
@@ -13,8 +13,11 @@ import { noteStage, sideStage } from '../../common/desired-stage.ts';
 import { note } from '../../common/desired-steps.ts';
 import { announceRedelivery } from './announcing.ts';
 import { adminOf } from './check-topics.ts';
+import type { AdminAccess } from './desired-call.ts';
+import { adminCall } from './desired-call.ts';
 import { brokerIn, brokersPath, metadataOf, type Observed } from './observed.ts';
 import { type BrokerOptions, clusterOf } from './options.ts';
+import { fieldsAt } from './stuck-topics.ts';
 import { agentToken } from './token.ts';
 
 export const bookiesNote = declareNote('<service>.bookies', 'The bookies that a broker may read from', {
@@ -46,28 +49,18 @@ const readBundles = async (
   const name = nodes?.children[brokersPath]?.find((one) => brokerIn(nodes, one) !== undefined) ?? '';
   const admin = adminOf(lines, { nodes, name }, agentToken(base), ctx);
   const path = `brokers/${clusterOf(input)}/${name}/ownedNamespaces`;
-  const answer = await admin?.('GET', path, limits).catch(() => undefined);
-  const owned = answer?.status === 200 ? parseJson(answer.body) : undefined;
-  return isFields(owned) ? Object.keys(owned) : undefined;
+  const owned = admin && (await fieldsAt(admin, path, limits));
+  return owned && Object.keys(owned);
 };
 
-const unloading = (stage: string, admin: NonNullable<Observed['admin']>, bundle: string): Want => {
+const unloading = (stage: string, admin: AdminAccess, bundle: string): Want => {
   // A namespace with a cluster in its name belongs to the first version of the API.
-  const api = bundle.split('/').length > 3 ? admin.url.replace(/v2\/$/, '') : admin.url;
-  return {
-    kind: 'do',
-    step: {
-      id: `${stage}/api.call/${bundle}`,
-      kind: 'api.call',
-      method: 'PUT',
-      ...admin,
-      url: `${api}namespaces/${bundle}/unload`,
-      timeoutMs,
-      // It has moved to another broker, or was deleted.
-      accept: [307, 404].map((status) => ({ status, bodyIncludes: '' })),
-      because,
-    },
-  };
+  const url = bundle.split('/').length > 3 ? admin.url.replace(/v2\/$/, '') : admin.url;
+  const id = `${stage}/api.call/${bundle}`;
+  const path = `namespaces/${bundle}/unload`;
+  // It has moved to another broker, or was deleted.
+  const accept = [307, 404];
+  return adminCall({ ...admin, url }, { id, method: 'PUT', path, timeoutMs, accept, because });
 };
 
 const stagesOf = (

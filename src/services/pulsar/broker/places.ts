@@ -22,18 +22,23 @@ export const placesOf = (options: BrokerOptions): Distribution & { readonly conf
 
 export const acceptsOf = (options: BrokerOptions): Accepts => acceptsOn(givenIn(options).posture, 'broker');
 
-/** Where this host's broker is asked by HTTP: with TLS as soon as it has that. */
-export const webPlace = (
-  options: BrokerOptions,
-  listens: Listens,
+/** A URL on a web port. Like the servers themselves, the agent verifies the CA and not the host name. */
+export const webPlaceAt = (
+  options: object,
+  { host, web_port, tls_web_port }: Listens & { readonly host: string },
+  hasTls: boolean,
   path: string,
 ): Pick<StepOf<'api.call'>, 'url' | 'trust'> =>
-  acceptsOf(options) === 'plain'
-    ? { url: `http://127.0.0.1:${listens.web_port}/admin/v2/${path}` }
-    : {
-        url: `https://127.0.0.1:${listens.tls_web_port}/admin/v2/${path}`,
+  hasTls
+    ? {
+        url: `https://${host}:${tls_web_port}${path}`,
         trust: { file: givenIn(options).trust, anyName: true },
-      };
+      }
+    : { url: `http://${host}:${web_port}${path}` };
+
+/** Where this host's broker is asked by HTTP: with TLS as soon as it has that. */
+export const webPlace = (options: BrokerOptions, listens: Listens, path: string) =>
+  webPlaceAt(options, { ...listens, host: '127.0.0.1' }, acceptsOf(options) !== 'plain', `/admin/v2/${path}`);
 
 export const keysIn: KeysIn = {
   jar: 'pulsar-broker-common',

@@ -2,14 +2,15 @@
  * Finds topics whose backlog quota blocks producers. Statistics show the limit in force, but not whether the broker then
  * blocks or evicts. So a producer, which sends nothing, is opened on a topic over its limit.
  */
+
 import type { Lines } from '../../../host/tcp/port.ts';
 import type { Fields } from '../../../lib/json.ts';
 import type { CallContext } from '../../../model/call.ts';
 import type { Secret } from '../../../model/secret.ts';
-import { type CanaryStep, runCanary } from '../../common/canary.ts';
-import { decodeMessage } from '../protobuf.ts';
+import type { CanaryStep } from '../../common/canary.ts';
 import type { Broker } from './canary.ts';
-import { commandOf, handshake, types } from './commands.ts';
+import { talkTo } from './canary.ts';
+import { commandIn, commandOf, types } from './commands.ts';
 import { type Admin, type Stuck, statsOf } from './stuck-topics.ts';
 import { backlogsIn, type Choice, namespaceOf, rotated } from './topic-stats.ts';
 
@@ -25,8 +26,7 @@ export const producerProbe =
     if (broker === undefined) throw new Error('its address could not be read from ZooKeeper');
     const awaits = `producer of ${topic}`;
     const onPacket = (packet: Buffer): CanaryStep => {
-      const base = decodeMessage(packet.subarray(4, 4 + packet.readUInt32BE(0)));
-      const type = Number(base.integer(1));
+      const { type, command } = commandIn(packet);
       if (type === types.connected)
         return {
           send: commandOf(types.producer, [
@@ -38,16 +38,9 @@ export const producerProbe =
         };
       if (type === types.producerSuccess) return { kind: 'done' };
       if (type !== types.error) return { send: Buffer.alloc(0), awaits };
-      return {
-        kind: quotaErrors.includes(decodeMessage(base.bytes(type)).integer(2) ?? 0n) ? 'read-only' : 'barred',
-      };
+      return { kind: quotaErrors.includes(command.integer(2) ?? 0n) ? 'read-only' : 'barred' };
     };
-    const { name: _, ...place } = broker;
-    const answer = await runCanary(
-      lines,
-      { ...place, service: 'broker', ...handshake(token), onPacket },
-      ctx,
-    );
+    const answer = await talkTo(lines, broker, token, onPacket, ctx);
     if ('because' in answer) throw new Error(answer.because);
     return answer.kind === 'read-only';
   };

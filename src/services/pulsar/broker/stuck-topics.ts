@@ -34,6 +34,17 @@ export const statsLimits = { ms: 2_000, maxBytes: 32 * 1024 ** 2 };
 export const patienceMs = 4_000;
 const entryLimits = { ms: patienceMs, maxBytes: 256 * 1024 };
 
+/** Undefined unless the broker answers with an object. */
+export const fieldsAt = async (
+  admin: Admin,
+  path: string,
+  limits: Parameters<Admin>[2],
+): Promise<Fields | undefined> => {
+  const answer = await admin('GET', path, limits).catch(() => undefined);
+  const json = answer?.status === 200 ? parseJson(answer.body) : undefined;
+  return isFields(json) ? json : undefined;
+};
+
 export const pathOf = ({ topic }: Pick<Suspect, 'topic'>): string =>
   topic.replace('://', '/').split('/').map(encodeURIComponent).join('/');
 

@@ -1,7 +1,8 @@
 /** Picks the token from the cluster's secret with which the agent authenticates to brokers. */
 
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
-import type { Http } from '../../../host/http/port.ts';
+import type { Http, HttpRequest } from '../../../host/http/port.ts';
+import type { CallContext } from '../../../model/call.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Secret, SecretBundle } from '../../../model/secret.ts';
@@ -25,6 +26,14 @@ export const withBearerToken = (token: Secret | undefined, http: Http): Http =>
   token === undefined
     ? http
     : { request: (request, ctx) => http.request({ ...request, bearer: [token] }, ctx) };
+
+/** Asks the web port of a broker or a proxy, with the agent's token. */
+export const getAsAgent = (
+  facts: Pick<Facts, 'secrets'>,
+  http: Http,
+  place: Pick<HttpRequest, 'url' | 'trust'>,
+  ctx: CallContext,
+) => withBearerToken(agentToken(facts), http).request({ method: 'GET', ...place }, ctx);
 
 /** The broker answers, but denies this caller the request. */
 export const isAccessDenied = (status: number): boolean => status === 401 || status === 403;

@@ -3,6 +3,7 @@
  * would not fix it. Pure.
  */
 
+import { someNames } from '../../../lib/some-names.ts';
 import { counted } from '../../../lib/style.ts';
 import type { Canary } from '../../common/canary.ts';
 import type { CheckVerdict } from '../../common/check-verdict.ts';
@@ -64,10 +65,10 @@ export const evaluateNamespaces = (orphaned: readonly string[] | undefined, whic
   );
   if (orphaned === undefined) return say('unknown', 'not told', 'see the check zookeeper');
   if (orphaned.length === 0) return say('pass', 'there', 'ZooKeeper has them');
-  const more = orphaned.length > 5 ? ` and ${orphaned.length - 5} more` : '';
+
   const because =
     'their topics are there, and clients get TopicNotFound; pulsar-admin namespaces create NAME makes new policies';
-  return { ...say('fail', 'lost', `${orphaned.slice(0, 5).join(', ')}${more}: ${because}`), parts: orphaned };
+  return { ...say('fail', 'lost', `${someNames(orphaned)}: ${because}`), parts: orphaned };
 };
 
 export const evaluateMetadata = (metadata: Metadata | undefined, cluster: string): CheckVerdict => {

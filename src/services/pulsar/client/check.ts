@@ -2,6 +2,7 @@
 
 import type { BaseFacts, Check, ServicePorts } from '../../../engine/profile/profile.ts';
 import type { HttpAnswer, HttpRequest } from '../../../host/http/port.ts';
+import { capped } from '../../../lib/deadline.ts';
 import { messageOf } from '../../../lib/message.ts';
 import type { CallContext } from '../../../model/call.ts';
 import { lastKnown } from '../../../model/reading.ts';
@@ -22,15 +23,12 @@ const lookUp = async (
   { url, ...trust }: Pick<HttpRequest, 'url' | 'trust'>,
   { secrets }: BaseFacts,
   { http }: ServicePorts,
-  { signal, deadlineMs }: CallContext,
+  ctx: CallContext,
 ): Promise<LookupError> => {
   const token = clientToken(lastKnown(secrets)?.value);
   const broker = withBearerToken(token, http);
   const ask = (place: string): Promise<HttpAnswer> =>
-    broker.request(
-      { method: 'GET', url: place, ...trust },
-      { signal, deadlineMs: Math.min(answerMs, deadlineMs) },
-    );
+    broker.request({ method: 'GET', url: place, ...trust }, capped(ctx, answerMs));
   try {
     const first = await ask(url);
     // The owner itself is asked next, as a client would.

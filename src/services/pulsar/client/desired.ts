@@ -10,6 +10,7 @@ import type { Secret } from '../../../model/secret.ts';
 import type { DesiredStage, FileWant, Want } from '../../../model/want.ts';
 import { groundwork } from '../../common/desired-ground.ts';
 import { waitFor } from '../../common/desired-steps.ts';
+import { rootFile } from '../../common/wants.ts';
 import { clientToken } from '../broker/token.ts';
 import { propertiesFile } from '../java/desired-files.ts';
 import { stageOf } from '../java/desired-stage.ts';
@@ -47,16 +48,8 @@ const filesOf = (
   const { files } = givenIn(options);
   if (token === undefined) return [...files, conf];
   const { user } = options;
-  const secret: FileWant = {
-    kind: 'file',
-    path,
-    mode: 0o600,
-    owner: user,
-    group: user,
-    content: [token],
-    because: 'clients log in with this token',
-  };
-  return [...files, secret, conf];
+  const secret = rootFile(path, [token], 'clients log in with this token');
+  return [...files, { ...secret, mode: 0o600, owner: user, group: user }, conf];
 };
 
 const wantsOf = (input: Input, facts: Facts, { conf }: Observed): readonly Want[] => {

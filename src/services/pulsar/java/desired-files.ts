@@ -94,12 +94,14 @@ export interface JavaCommand {
   readonly main: readonly string[];
 }
 
+/** Runs a class of the distribution: `main` has it, and then its arguments. */
+export const toolOf = (
+  java: string,
+  { home, libraries }: Distribution,
+  flags: readonly string[],
+  main: readonly string[],
+): readonly string[] => [java, ...flags, '-cp', `${home}/conf:${libraries}/*`, ...main];
+
 /** Runs Java directly, so that systemd tracks and signals the JVM itself. */
-export const commandOf = ({ java, distribution, properties, main }: JavaCommand): readonly string[] => [
-  java,
-  '$JVM_FLAGS',
-  ...properties,
-  '-cp',
-  `${distribution.home}/conf:${distribution.libraries}/*`,
-  ...main,
-];
+export const commandOf = ({ java, distribution, properties, main }: JavaCommand): readonly string[] =>
+  toolOf(java, distribution, ['$JVM_FLAGS', ...properties], main);

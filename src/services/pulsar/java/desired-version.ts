@@ -13,8 +13,9 @@ import type { Published } from '../../../model/report.ts';
 import { hasService } from '../../../model/report.ts';
 import type { DesiredStage, Want } from '../../../model/want.ts';
 import { sideStage } from '../../common/desired-stage.ts';
-import { refuse, waitFor } from '../../common/wants.ts';
+import { refuse } from '../../common/wants.ts';
 import { releaseReport } from '../reports.ts';
+import { idleWait } from '../waits.ts';
 
 /** The upgrade order, from Pulsar's upgrade guide. */
 const order = ['zookeeper', 'bookkeeper', 'broker', 'pulsar-proxy'];
@@ -114,12 +115,9 @@ const holdOf = (input: ProfileInput<unknown>, facts: Facts, releases: Releases):
   if (wanted.libraries === present?.libraries || (archive === undefined && present === undefined))
     return undefined;
   // These waits delay no restart: the others' restarts are what ends them.
-  const idle = (until: string, whom: readonly string[], because: string): Want => ({
-    ...waitFor('barrier', until, whom, because),
-    idle: true,
-  });
+
   if (wanted.version === undefined)
-    return idle(
+    return idleWait(
       `${wanted.libraries} has Pulsar's libraries`,
       ['the download'],
       `they come from ${archive?.url ?? 'the image'}`,
@@ -134,7 +132,7 @@ const holdOf = (input: ProfileInput<unknown>, facts: Facts, releases: Releases):
   const whom = behind(input, facts, releases);
   return whom.length === 0
     ? undefined
-    : idle(
+    : idleWait(
         `the services before it run Pulsar ${wanted.version}`,
         whom,
         'ZooKeeper goes first, then the bookies, then the brokers, then the proxies',

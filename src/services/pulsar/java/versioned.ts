@@ -90,13 +90,10 @@ export const versioned = <O extends Versionable, Seen extends object>(
 ): Profile<O, Seen & { readonly releases: Releases }> => {
   const asInUse =
     (check: Check<O>): Check<O> =>
-    async (input, base, ports, ctx) =>
-      check(
-        withLibraries(input, inUse(await releasesOf(profile.name, input.options, ports, ctx))),
-        base,
-        ports,
-        ctx,
-      );
+    async (input, base, ports, ctx) => {
+      const releases = await releasesOf(profile.name, input.options, ports, ctx);
+      return check(withLibraries(input, inUse(releases)), base, ports, ctx);
+    };
   return {
     ...profile,
     validate: (input) => [

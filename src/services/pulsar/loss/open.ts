@@ -4,7 +4,7 @@ import type { BaseFacts, ProfileInput, ServicePorts } from '../../../engine/prof
 import type { CallContext } from '../../../model/call.ts';
 import type { AgentConfig } from '../../../model/config.ts';
 import { OperatorError, ProviderError } from '../../../model/errors.ts';
-import { lastKnown, unknown } from '../../../model/reading.ts';
+import { unknown } from '../../../model/reading.ts';
 import { znodesAt } from '../bookkeeper/copies/ledgers.ts';
 import { type LedgerView, ledgerViewOf } from '../bookkeeper/copies/view.ts';
 import { unmendableLedgers } from '../bookkeeper/doubt/desired.ts';
@@ -125,7 +125,7 @@ export const openLedgers = async (host: PulsarHost): Promise<Ledgers> => {
       ...base.peers.flatMap(({ status }) => bookieReport.fresh(status, service).unmendable),
     ],
     intact: [
-      bookie && bookieOn(lastKnown(bookie.seen.volumes)?.value ?? []),
+      bookie && bookieOn(bookie.seen.volumes),
       ...base.peers
         .map(({ status }) => bookieReport.fresh(status, service))
         .filter(({ holds }) => holds)

@@ -1,6 +1,8 @@
 /** Finds the origin for a group that has none yet: from its first members, or from the ZooKeeper that it joins. */
+
 import type { BaseFacts, ServicePorts } from '../../../engine/profile/profile.ts';
 import type { Lines } from '../../../host/tcp/port.ts';
+import { capped } from '../../../lib/deadline.ts';
 import type { CallContext } from '../../../model/call.ts';
 import type { AgentConfig } from '../../../model/config.ts';
 import { pulsarFactsOf } from '../../../model/formed.ts';
@@ -40,17 +42,12 @@ export interface Subject {
 
 const answerMs = 900;
 
-const briefly = ({ signal, deadlineMs }: CallContext): CallContext => ({
-  signal,
-  deadlineMs: Math.min(answerMs, deadlineMs),
-});
-
 /** A security group that was written for plain brokers drops what goes to their TLS ports. An open port refuses, or answers. */
 const portObstacle = async ({ config, base, ports, ctx }: Subject): Promise<string | undefined> => {
   const others = base.peers.filter(({ status }) => status !== undefined).slice(0, 2);
   const isOpen = async (host: string, port: number): Promise<boolean> =>
     ['refused', 'answer'].includes(
-      (await ports.lines.ask({ host, port, line: '', until: '' }, briefly(ctx))).kind,
+      (await ports.lines.ask({ host, port, line: '', until: '' }, capped(ctx, answerMs))).kind,
     );
   const found = addedPorts(config).map(async ({ port, plain }) => {
     if (plain === undefined || others.length === 0) return undefined;
@@ -129,7 +126,7 @@ const overTls = async (subject: Subject): Promise<Lines | undefined> => {
 
 /** Undefined if the server has neither answered nor refused. */
 const takesTls = async (lines: Lines | undefined, server: Server, ctx: CallContext) => {
-  const answer = await lines?.ask({ ...server, ...commandRequest('srvr') }, briefly(ctx));
+  const answer = await lines?.ask({ ...server, ...commandRequest('srvr') }, capped(ctx, answerMs));
   if (answer === undefined || answer.kind === 'closed' || 'atTls' in answer) return false;
   return answer.kind === 'answer' || undefined;
 };

@@ -68,11 +68,9 @@ const proxiesOf = ({ input, base }: ProxyContext, observed: Observed) => {
       : [];
   const others = base.peers.flatMap(({ address, status }) => {
     const { port, tlsPort, runs } = proxyReport.anyAge(status, input.service);
-    const open = {
-      ...(port !== undefined && { port }),
-      ...(tlsPort !== undefined && { tlsPort }),
-    };
-    return Object.keys(open).length === 0 ? [] : [{ host: address, open, isDown: runs === false }];
+    return (port ?? tlsPort) === undefined
+      ? []
+      : [{ host: address, open: { port, tlsPort }, isDown: runs === false }];
   });
   return [...own, ...others];
 };

@@ -1,4 +1,5 @@
 /** Renders the proxy's configuration, memory settings and systemd unit. Pure. */
+
 import type { FileWant } from '../../../model/want.ts';
 import { shareOf, unitFile } from '../../common/desired-files.ts';
 import { mib, type Settings } from '../../common/options.ts';
@@ -12,7 +13,7 @@ import {
 } from '../java/desired-files.ts';
 import { givenIn } from '../security/given.ts';
 import { acceptsOn } from '../security/posture.ts';
-import { nameOfServer, type Server } from '../zookeeper/servers.ts';
+import { nameOfServer, type Server, storeUrl } from '../zookeeper/servers.ts';
 import type { ProxyOptions } from './options.ts';
 import { placesOf, unit } from './places.ts';
 
@@ -48,10 +49,10 @@ const discoveryOf = ({ options, servers }: FilesInput): Settings => {
       brokerWebServiceURL: `http://${brokers.host}:${brokers.web_port}`,
       brokerProxyAllowedTargetPorts: brokers.port,
     };
-  const store = `zk:${servers.map(nameOfServer).join(',')}`;
+
   return {
-    metadataStoreUrl: store,
-    configurationMetadataStoreUrl: store,
+    metadataStoreUrl: storeUrl(servers),
+    configurationMetadataStoreUrl: storeUrl(servers),
     checkActiveBrokers: true,
     brokerProxyAllowedTargetPorts: '*',
   };

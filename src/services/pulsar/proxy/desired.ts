@@ -4,7 +4,7 @@ import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { known, lastKnown } from '../../../model/reading.ts';
 import type { SampleHost } from '../../../model/sample-host.ts';
-import type { DesiredStage, FileWant, Want } from '../../../model/want.ts';
+import type { DesiredStage, FileWant, UnitWant, Want } from '../../../model/want.ts';
 import type { Canary } from '../../common/canary.ts';
 import { servedStages, untilServing } from '../../common/desired-canary.ts';
 import { groundwork } from '../../common/desired-ground.ts';
@@ -15,6 +15,7 @@ import { waitFor } from '../../common/wants.ts';
 import { baseOf } from '../java/desired-defaults.ts';
 import { stageOf } from '../java/desired-stage.ts';
 import { brokersMessageBytes, usualMessageBytes } from '../java/message-size.ts';
+import { idleWait } from '../waits.ts';
 import { incomplete, sampleServers, serversOf } from '../zookeeper/servers.ts';
 import { renderFiles } from './desired-files.ts';
 import type { Observed } from './observed.ts';
@@ -25,10 +26,7 @@ import { noBroker } from './verdicts.ts';
 type Input = ProfileInput<ProxyOptions>;
 
 /** An idle wait, because the brokers may need a restart to come back, and get a turn only while this host is well. */
-const untilBroker = (because: string): Want => ({
-  ...waitFor('barrier', 'a broker serves', ['the brokers'], because),
-  idle: true,
-});
+const untilBroker = (because: string): Want => idleWait('a broker serves', ['the brokers'], because);
 
 /**
  * One broker is enough to prove the settings: another may be restarting. A proxy opens its web port some time after the
@@ -77,16 +75,13 @@ const wantsOf = ({ service, options, config }: Input, facts: Facts, observed: Ob
   });
   const runs = observed.unit.kind === 'known' && observed.unit.value.active === 'active';
   const lack = noBroker(observed.brokers);
-  const rule =
+  const rule: Pick<UnitWant, 'restart' | 'restartBecause'> =
     lack === undefined
-      ? ({
+      ? {
           restart: 'governed',
           restartBecause: 'clients must reconnect, so proxies restart one host at a time',
-        } as const)
-      : ({
-          restart: 'held',
-          restartBecause: 'without a broker, its new settings could not be tried',
-        } as const);
+        }
+      : { restart: 'held', restartBecause: 'without a broker, its new settings could not be tried' };
   const unit = runningUnit(unitName, files, rule, 'the proxy');
   if (lack !== undefined) return [...ground, ...files, ...(runs ? [unit] : []), untilBroker(lack)];
   const started = waitFor('local', 'the proxy runs', [unitName], 'it was just started');

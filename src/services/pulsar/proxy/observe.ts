@@ -1,16 +1,19 @@
 /** Observes this host's proxy and the brokers behind it. */
+
 import type { BaseFacts, ProfileInput, ServicePorts } from '../../../engine/profile/profile.ts';
 import type { HttpRequest } from '../../../host/http/port.ts';
+import { capped } from '../../../lib/deadline.ts';
 import { parseJson } from '../../../lib/json.ts';
 import { messageOf } from '../../../lib/message.ts';
 import type { CallContext } from '../../../model/call.ts';
 import { lastKnown } from '../../../model/reading.ts';
-import { type Canary, canaryMs } from '../../common/canary.ts';
+import { canaryMs } from '../../common/canary.ts';
 import { needsCanary, startCanaryMs } from '../../common/desired-canary.ts';
 import { missingOf, observeProcess } from '../../common/observe.ts';
 import { type Broker, messageCanary } from '../broker/canary.ts';
 import { brokerIn, brokerPath, brokersPath } from '../broker/observed.ts';
-import { agentToken, isAccessDenied, withBearerToken } from '../broker/token.ts';
+import { webPlaceAt } from '../broker/places.ts';
+import { agentToken, getAsAgent, isAccessDenied } from '../broker/token.ts';
 import { readSettingsFiles } from '../java/defaults.ts';
 import { versionOf } from '../java/installed-version.ts';
 import { librariesOf } from '../java/places.ts';
@@ -28,7 +31,7 @@ import {
   type Tried,
 } from './observed.ts';
 import type { ProxyOptions } from './options.ts';
-import { keysIn, type Listens, listensNames, placesOf, unitName } from './places.ts';
+import { keysIn, listensNames, placesOf, unitName } from './places.ts';
 
 /** What each step of an observation needs. */
 export interface ProxyContext {
@@ -45,31 +48,14 @@ const callerOf = (base: BaseFacts): Caller => ({ wall: base.at.wall, token: agen
 
 const speaksTls = (options: ProxyOptions): boolean => givenIn(options).posture.speaks.includes('broker');
 
-/** A URL on the web port of a proxy or of named brokers. Like the proxy itself, the agent verifies the CA and not the host name. */
-const webPlace = (
-  options: ProxyOptions,
-  { host, web_port, tls_web_port }: { readonly host: string } & Pick<Listens, 'web_port' | 'tls_web_port'>,
-  hasTls: boolean,
-  path: string,
-): Pick<HttpRequest, 'url' | 'trust'> =>
-  hasTls
-    ? {
-        url: `https://${host}:${tls_web_port}${path}`,
-        trust: { file: givenIn(options).trust, anyName: true },
-      }
-    : { url: `http://${host}:${web_port}${path}` };
-
 /** Asks this host's proxy. Returns the HTTP status, or why there is none. */
 export const askWeb = (
   { input, base, ports, ctx }: ProxyContext,
   { listens, accepts }: Observed,
   path: string,
 ): Promise<number | string> => {
-  const place = webPlace(input.options, { ...listens, host: '127.0.0.1' }, accepts !== 'plain', path);
-  const brief = { signal: ctx.signal, deadlineMs: Math.min(canaryMs, ctx.deadlineMs) };
-  return withBearerToken(agentToken(base), ports.http)
-    .request({ method: 'GET', ...place }, brief)
-    .then(({ status }) => status, messageOf);
+  const place = webPlaceAt(input.options, { ...listens, host: '127.0.0.1' }, accepts !== 'plain', path);
+  return getAsAgent(base, ports.http, place, capped(ctx, canaryMs)).then(({ status }) => status, messageOf);
 };
 
 const askNamed = async (
@@ -77,11 +63,7 @@ const askNamed = async (
   place: Pick<HttpRequest, 'url' | 'trust'>,
 ): Promise<Listed> => {
   try {
-    const brief = { signal: ctx.signal, deadlineMs: Math.min(listMs, ctx.deadlineMs) };
-    const { status, body } = await withBearerToken(agentToken(base), ports.http).request(
-      { method: 'GET', ...place },
-      brief,
-    );
+    const { status, body } = await getAsAgent(base, ports.http, place, capped(ctx, listMs));
     if (isAccessDenied(status)) return { kind: 'barred' };
     const names = status === 200 ? parseJson(body) : undefined;
     return Array.isArray(names)
@@ -99,13 +81,10 @@ const findBrokers = async (
 ): Promise<Pick<Observed, 'brokers' | 'zookeeper'>> => {
   const { input, base, ports, ctx } = context;
   const named = input.options.brokers;
-  if (named !== undefined)
-    return {
-      brokers: await askNamed(
-        context,
-        webPlace(input.options, named, speaksTls(input.options), '/admin/v2/brokers'),
-      ),
-    };
+  if (named !== undefined) {
+    const place = webPlaceAt(input.options, named, speaksTls(input.options), '/admin/v2/brokers');
+    return { brokers: await askNamed(context, place) };
+  }
   const { servers } = serversOf(input.options.zookeeper, input.config, base, written);
   const zookeeper = await reach(ports.lines, servers, { data: [], children: [brokersPath] }, ctx, purpose);
   const brokers: Listed =
@@ -181,12 +160,9 @@ export const tryDirectly = async (
           port: named.port,
           tlsPort: speaksTls(input.options) ? named.tls_port : undefined,
         };
-  const asked = names.map(async (name): Promise<readonly [string, Canary]> => {
-    const broker = placeOf(name);
-    return broker === undefined
-      ? [name, { kind: 'none', because: 'its address could not be read from ZooKeeper' }]
-      : [name, await messageCanary(ports.lines, broker, callerOf(base), ctx)];
-  });
+  const asked = names.map(
+    async (name) => [name, await messageCanary(ports.lines, placeOf(name), callerOf(base), ctx)] as const,
+  );
   return new Map(await Promise.all(asked));
 };
 
@@ -205,10 +181,7 @@ export const observe = async (context: ProxyContext): Promise<Observed> => {
   );
   const seen = { ...(await observeProxy(context, 'plan')), settingsFiles };
   if (!needsCanary(input.service, base.state, seen.unit)) return seen;
-  const brief = {
-    ...context,
-    ctx: { signal: ctx.signal, deadlineMs: Math.min(startCanaryMs, ctx.deadlineMs) },
-  };
+  const brief = { ...context, ctx: capped(ctx, startCanaryMs) };
   const [routes, direct, web] = await Promise.all([
     ownRoutes(brief, seen),
     tryDirectly(brief, seen),

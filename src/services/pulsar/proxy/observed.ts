@@ -14,8 +14,8 @@ export type Listed =
 
 /** A proxy's ports for clients. One that is closed is left out. */
 export interface OpenPorts {
-  readonly port?: number;
-  readonly tlsPort?: number;
+  readonly port?: number | undefined;
+  readonly tlsPort?: number | undefined;
 }
 
 /** A client's way through the proxy to the topic of one broker. */

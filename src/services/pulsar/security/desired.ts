@@ -1,4 +1,5 @@
 /** Turns the decision on a service's posture into its files, and into the stage `<service>/security`. Pure. */
+
 import { leavingBecause } from '../../../cluster/lifecycle/leaving.ts';
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import type { Facts } from '../../../model/facts.ts';
@@ -7,7 +8,8 @@ import { lastKnown } from '../../../model/reading.ts';
 import type { Text } from '../../../model/secret.ts';
 import type { DesiredStage, FileWant, Want } from '../../../model/want.ts';
 import { noteStage, sideStage } from '../../common/desired-stage.ts';
-import { refuse, waitFor } from '../../common/wants.ts';
+import { directoryWant, refuse, rootFile, waitFor } from '../../common/wants.ts';
+import { idleWait } from '../waits.ts';
 import { type Decision, decide, type PostureMaterial } from './desired-posture.ts';
 import { secondKeyWants } from './desired-second-key.ts';
 import { propertiesOf, settingsOf } from './desired-settings.ts';
@@ -31,15 +33,6 @@ const filesOf = (
   paths: Paths,
   readers: Pick<FileWant, 'owner' | 'group'>,
 ): readonly FileWant[] => {
-  const publicFile = (path: string, text: string, because: string): FileWant => ({
-    kind: 'file',
-    path,
-    mode: 0o644,
-    owner: 'root',
-    group: 'root',
-    content: [text],
-    because,
-  });
   const privateFile = (path: string, content: Text, because: string): FileWant => ({
     kind: 'file',
     path,
@@ -50,31 +43,24 @@ const filesOf = (
   });
   const trust = authorities.map(({ pem }) => pem).join('');
   return [
-    ...(trust === '' ? [] : [publicFile(paths.trust, trust, 'the authorities that it trusts')]),
+    ...(trust === '' ? [] : [rootFile(paths.trust, [trust], 'the authorities that it trusts')]),
     ...(certificate === undefined
       ? []
       : [
-          publicFile(paths.certificate, certificate.chain, 'its certificate'),
+          rootFile(paths.certificate, [certificate.chain], 'its certificate'),
           privateFile(paths.key, [certificate.key, certificate.chain], 'the key of its certificate'),
         ]),
     ...keys.map(({ value }, at) => privateFile(paths.keys[at] ?? '', [value], 'it takes tokens of this key')),
     ...(token === undefined ? [] : [privateFile(paths.token, [token.value], 'its own token')]),
     ...(token?.agent === undefined
       ? []
-      : [{ ...publicFile(paths.agentToken, '', "the agent's token"), mode: 0o600, content: [token.agent] }]),
+      : [{ ...rootFile(paths.agentToken, [token.agent], "the agent's token"), mode: 0o600 }]),
   ];
 };
 
 const foldersOf = (paths: Paths): readonly Want[] =>
-  [`${paths.conf}/security`, paths.folder].map(
-    (path): Want => ({
-      kind: 'directory',
-      path,
-      mode: 0o755,
-      owner: 'root',
-      group: 'root',
-      because: 'its keys are there',
-    }),
+  [`${paths.conf}/security`, paths.folder].map((path) =>
+    directoryWant(path, 0o755, 'root', 'its keys are there'),
   );
 
 export const givenFor = (goal: Goal, posture: Posture, paths: Paths): Given => {
@@ -97,10 +83,7 @@ const stopOf = (service: string, { problem, obstacles }: Decision): readonly Wan
   return obstacles
     .filter(({ whom }) => whom.length > 0)
     .slice(0, 1)
-    .map(({ until, whom }) => ({
-      ...waitFor('barrier', until, whom, 'changing earlier would break connections'),
-      idle: true,
-    }));
+    .map(({ until, whom }) => idleWait(until, whom, 'changing earlier would break connections'));
 };
 
 /** As prerequisites, so that `agent doctor` lists them. */

@@ -4,6 +4,7 @@
  */
 
 import type { BaseFacts, ProfileInput } from '../../../engine/profile/profile.ts';
+import { onceEach } from '../../../lib/once-each.ts';
 import { sha256 } from '../../../lib/sha256.ts';
 import { isUnobserved } from '../../../model/report.ts';
 import { declaredReport } from '../../common/declared/agreement.ts';
@@ -18,23 +19,17 @@ const idOf = (declaration: unknown): string => sha256(JSON.stringify([declaratio
 
 type Ids = { readonly [subject: string]: string };
 
-/** Every pass publishes them. */
-const computed = new WeakMap<object, Ids>();
-
-/** Agents of different releases compare these, so an unchanged declaration has to keep its id. */
-export const versionsOf = (tenants: Tenants = {}): Ids => {
-  const ids: Ids =
-    computed.get(tenants) ??
+/** Agents of different releases compare these, so an unchanged declaration has to keep its id. Every pass publishes them. */
+export const versionsOf = onceEach(
+  (tenants: NonNullable<Tenants>): Ids =>
     Object.fromEntries([
       ...Object.entries(tenants).map(([name, one]) => [
         `tenant/${name}`,
         idOf(one?.admins && sorted(one.admins)),
       ]),
       ...namespacesOf(tenants).map(({ name, declared }) => [`namespace/${name}`, idOf(policiesOf(declared))]),
-    ]);
-  computed.set(tenants, ids);
-  return ids;
-};
+    ]),
+);
 
 /** The changes, each with the reason why it has to wait, if any. `brokers`: those registered in ZooKeeper. */
 export const changesWithObjections = (
@@ -46,7 +41,7 @@ export const changesWithObjections = (
   const { service, options } = input;
   const changes = changesOf(options.tenants, clusterOf(input), stored, factsIn(options).boundsGrants);
   if (!changes.some(({ alters }) => alters)) return changes;
-  const own = versionsOf(options.tenants);
+  const own = versionsOf(options.tenants ?? {});
   const others = peers.map(({ instance, status }) => ({
     name: status?.about?.hostname ?? instance,
     versions: declaredReport.anyAge(status, service).declared,

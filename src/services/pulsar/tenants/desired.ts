@@ -1,10 +1,13 @@
 /** The stages that change the declared tenants and namespaces, through this host's broker. Pure. */
+
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import type { Facts } from '../../../model/facts.ts';
-import type { DesiredStage, Want } from '../../../model/want.ts';
+import type { DesiredStage } from '../../../model/want.ts';
 import { differenceStages } from '../../common/declared/stages.ts';
 import { some } from '../../common/declared/verdict.ts';
 import { sideStage } from '../../common/desired-stage.ts';
+import type { AdminAccess } from '../broker/desired-call.ts';
+import { adminCall } from '../broker/desired-call.ts';
 import { metadataOf, type Observed } from '../broker/observed.ts';
 import { type BrokerOptions, clusterOf } from '../broker/options.ts';
 import { changesWithObjections } from './agreement.ts';
@@ -13,29 +16,20 @@ import type { Stored } from './policies.ts';
 
 const timeoutMs = 15_000;
 
-const wantsOf = (service: string, admin: NonNullable<Observed['admin']>, { subject, calls }: Change) =>
-  calls.map(
-    ({ method, path, body, because }): Want => ({
-      kind: 'do',
-      step: {
-        id: `${service}/${subject}/api.call/${path}`,
-        kind: 'api.call',
-        method,
-        ...admin,
-        url: `${admin.url}${path}`,
-        ...(body !== undefined && {
-          headers: { 'content-type': 'application/json' },
-          body: JSON.stringify(body),
-        }),
-        timeoutMs,
-        // Another host was first.
-        accept: method === 'PUT' ? [{ status: 409, bodyIncludes: '' }] : [],
-        logged: true,
-        ...(method !== 'PUT' && {
-          event: `${path} differed from the configuration, and was ${method === 'DELETE' ? 'revoked' : 'set'}`,
-        }),
-        because,
-      },
+const wantsOf = (service: string, admin: AdminAccess, { subject, calls }: Change) =>
+  calls.map(({ method, path, ...call }) =>
+    adminCall(admin, {
+      ...call,
+      id: `${service}/${subject}/api.call/${path}`,
+      method,
+      path,
+      timeoutMs,
+      // Another host was first.
+      accept: method === 'PUT' ? [409] : [],
+      logged: true,
+      ...(method !== 'PUT' && {
+        event: `${path} differed from the configuration, and was ${method === 'DELETE' ? 'revoked' : 'set'}`,
+      }),
     }),
   );
 

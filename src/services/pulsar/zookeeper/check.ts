@@ -2,6 +2,7 @@
 
 import { zookeeperReport } from '../../../cluster/reports/zookeeper.ts';
 import type { BaseFacts, Check, ProfileInput } from '../../../engine/profile/profile.ts';
+import { capped } from '../../../lib/deadline.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { type CheckVerdict, timed } from '../../common/check-verdict.ts';
 import { withDelay } from '../../common/verdict-delay.ts';
@@ -96,9 +97,9 @@ export const check: Check<ZookeeperOptions> = (input, base, ports, ctx) =>
       ...(await checkSettings(ports.files, placesOf(options), keysIn, options.settings)),
     ];
     if (!options.write_probe || host === undefined || isSpare(input, base, observed)) return found;
-    const brief = { signal: ctx.signal, deadlineMs: Math.min(writeMs, ctx.deadlineMs) };
+
     const port = observed.ports.client_port;
-    const written = await ports.lines.ask({ host, port, ...askWrite() }, brief);
+    const written = await ports.lines.ask({ host, port, ...askWrite() }, capped(ctx, writeMs));
     return [...found, evaluateWrite(written)];
   });
 

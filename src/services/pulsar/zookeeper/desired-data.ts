@@ -137,13 +137,10 @@ export const decideSlotData = (input: DataInput): SlotDataDecision => {
       return held(input, decision.entry);
     case 'claim':
       return not(claim(input, turn.marker, decision.entry, decision.because));
-    case 'wait':
-      return not([
-        {
-          ...waitFor('barrier', decision.until, decision.for, decision.because),
-          ...(decision.idle === true ? { idle: true } : {}),
-        },
-      ]);
+    case 'wait': {
+      const wait = waitFor('barrier', decision.until, decision.for, decision.because);
+      return not([decision.idle ? { ...wait, idle: true } : wait]);
+    }
     case 'refuse':
       return not([refuse(decision.because, decision.remedy)], decision.superseded);
   }

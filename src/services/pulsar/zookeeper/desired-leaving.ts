@@ -3,6 +3,7 @@
  * the data whatever happens next. Two hosts that leave at once would each rely on the other, so the role record gives them
  * turns. Pure.
  */
+
 import { leavingBecause } from '../../../cluster/lifecycle/leaving.ts';
 import { decideOnce } from '../../../cluster/once.ts';
 import { encode } from '../../../cluster/record/entries.ts';
@@ -11,7 +12,8 @@ import type { Identity } from '../../../model/membership.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { DesiredStage, Want } from '../../../model/want.ts';
 import { sideStage } from '../../common/desired-stage.ts';
-import { create, waitFor } from '../../common/desired-steps.ts';
+import { create } from '../../common/desired-steps.ts';
+import { idleWait } from '../waits.ts';
 import { whyClientsNeed, whyStillNeeded } from './desired-unit.ts';
 import { inQuorum } from './in-force.ts';
 import { type Ensemble, nameOfHolder, wantedEnsemble } from './members.ts';
@@ -20,9 +22,7 @@ import type { Observed } from './observed.ts';
 const until = 'the other servers have a quorum without this server';
 
 /** An idle wait, so that the other servers may restart meanwhile. Some of them have to. */
-const wait = (whom: readonly string[], because: string): readonly Want[] => [
-  { ...waitFor('barrier', until, whom, because), idle: true },
-];
+const wait = (whom: readonly string[], because: string): readonly Want[] => [idleWait(until, whom, because)];
 
 /** The servers that may not find each other in an election, because an address has changed since they started. */
 const behind = (ensemble: Ensemble, self: string): readonly string[] => {

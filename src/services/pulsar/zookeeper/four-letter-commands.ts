@@ -103,10 +103,7 @@ export const readMntr = (answer: LineAnswer): CommandReply<Mntr> =>
     const state = /^zk_server_state\t(\S+)/m.exec(text)?.[1];
     if (state === undefined) return undefined;
     const synced = numberOf(text, 'zk_synced_followers');
-    return {
-      state,
-      ...(synced === undefined ? {} : { syncedFollowers: synced }),
-    };
+    return { state, ...(synced === undefined ? {} : { syncedFollowers: synced }) };
   });
 
 /** Parses `server.1=10.0.0.1:2888:3888:participant;0.0.0.0:2181`. Older versions omit what follows the ports. */

@@ -11,6 +11,7 @@ import { publishServer } from './members.ts';
 import { observe } from './observe.ts';
 import type { Observed } from './observed.ts';
 import { optionsSchema, problemsOf, type ZookeeperOptions } from './options.ts';
+import { portsOf } from './ports.ts';
 import { isSpare } from './spare.ts';
 
 export const zookeeperProfile: Profile<ZookeeperOptions, Observed> = {
@@ -20,18 +21,12 @@ export const zookeeperProfile: Profile<ZookeeperOptions, Observed> = {
   votes: true,
   validate: problemsOf,
   render,
-  listens: ({ options }) => [
-    options.client_port,
-    options.follower_port,
-    options.election_port,
-    options.admin_port,
-  ],
+  listens: ({ options }) => [...Object.values(portsOf(options)), options.admin_port],
   observe,
   desired,
   publish: (input, observed, facts) => ({
     ...publishServer(observed),
     ...crashesOf(observed.unit),
-
     ...(isSpare(input, facts, observed) && serviceReport.write({ spare: true })),
   }),
   check,

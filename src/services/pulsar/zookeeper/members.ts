@@ -62,10 +62,7 @@ export const reportedPorts = (service: string, { peers }: Pick<Facts, 'peers'>):
 
 /** The first members: the voter list with which the ensemble was formed, regardless of later lists. */
 export const foundersOf = (record: RoleRecord | undefined): VotersEntry | undefined =>
-  record?.voters.reduce<VotersEntry | undefined>(
-    (first, entry) => (first === undefined || entry.number < first.number ? entry : first),
-    undefined,
-  );
+  record?.voters.toSorted((a, b) => a.number - b.number)[0];
 
 export interface EnsembleMember {
   readonly holder: SlotEntry;

@@ -1,8 +1,10 @@
 /** Observes this host's ZooKeeper server: its unit, its data volume, and its answers to four-letter commands. */
+
 import { holdersOf } from '../../../cluster/slots/claim.ts';
 import type { BaseFacts, ProfileInput, ServicePorts } from '../../../engine/profile/profile.ts';
 import type { Files } from '../../../host/files/port.ts';
 import type { LineAnswer, Lines } from '../../../host/tcp/port.ts';
+import { capped } from '../../../lib/deadline.ts';
 import type { CallContext } from '../../../model/call.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { hasCrashed } from '../../../model/units.ts';
@@ -108,7 +110,7 @@ const sendCommands = async (
     const blind = { kind: 'unreachable', because: 'the address of this host is not known' } as const;
     return { srvr: blind, mntr: blind, conf: blind, others: {} };
   }
-  const brief = { signal: ctx.signal, deadlineMs: Math.min(commandMs, ctx.deadlineMs) };
+  const brief = capped(ctx, commandMs);
   const ask = (line: FourLetterCommand) =>
     lines.ask({ host, port: listens.client_port, ...commandRequest(line), maxBytes }, brief);
   const [srvr, mntr, conf, others] = await Promise.all([

@@ -1,6 +1,8 @@
 /** Observes ZooKeeper on behalf of another service: which servers are serving, and the content of the wanted znodes. */
+
 import { quorumOf } from '../../../cluster/members/digest.ts';
 import type { Lines } from '../../../host/tcp/port.ts';
+import { capped } from '../../../lib/deadline.ts';
 import type { CallContext } from '../../../model/call.ts';
 import { type CommandReply, commandRequest, readSrvr, type Srvr } from './four-letter-commands.ts';
 import { nameOfServer, type Server } from './servers.ts';
@@ -61,7 +63,7 @@ export const readMore =
     const paths = { data: [], children: [], ...some };
     if (paths.data.length + paths.children.length === 0) return { data: {}, children: {} };
     if (from === undefined) return undefined;
-    const brief = { signal: ctx.signal, deadlineMs: Math.min(questionMs.check, ctx.deadlineMs) };
+    const brief = capped(ctx, questionMs.check);
     const answer = readZnodes(await lines.ask({ ...from, ...askZnodes(paths), maxBytes }, brief), paths);
     return answer.kind === 'read' ? answer.nodes : undefined;
   };
@@ -77,7 +79,7 @@ export const reach = async (
   ctx: CallContext,
   purpose: Purpose = 'plan',
 ): Promise<Reached> => {
-  const brief = { signal: ctx.signal, deadlineMs: Math.min(questionMs[purpose], ctx.deadlineMs) };
+  const brief = capped(ctx, questionMs[purpose]);
   const answers = await Promise.all(
     servers.map(async (server) => {
       const reply = readSrvr(await lines.ask({ ...server, ...commandRequest('srvr') }, brief));

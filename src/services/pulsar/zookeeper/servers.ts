@@ -17,6 +17,9 @@ export interface Server {
 
 export const nameOfServer = ({ host, port }: Server): string => `${host}:${port}`;
 
+/** For brokers and proxies. They separate the servers with a comma, where BookKeeper uses a semicolon. */
+export const storeUrl = (servers: readonly Server[]): string => `zk:${servers.map(nameOfServer).join(',')}`;
+
 const address = /^([\w.-]+):(\d{1,5})$/;
 
 /** Absent where the service `zookeeper` of the same cluster is meant. */

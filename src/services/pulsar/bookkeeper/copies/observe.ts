@@ -37,8 +37,7 @@ export const observeCopies = async (
 ): Promise<ObservedCopies> => {
   if (nodes === undefined || from === undefined) return {};
   const registry = registryOf(nodes);
-  const counter = counters.get(id) ?? new Counter();
-  counters.set(id, counter);
+  const counter = counters.getOrInsertComputed(id, () => new Counter());
   const read = znodesAt(ports.lines, from, new AbortController().signal);
   const census = counter.refresh(registry, read);
   void census.then(() => counter.sizes.measure(registry, read, ports.lines));

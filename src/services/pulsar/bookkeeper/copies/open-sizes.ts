@@ -1,9 +1,10 @@
 /** The sizes of open ledgers. Their metadata has none, but each entry has the ledger's length so far. */
+
 import type { Lines } from '../../../../host/tcp/port.ts';
 import type { Server } from '../../zookeeper/servers.ts';
 import { addressIn } from '../canary.ts';
 import { bookiesOf } from '../ledger.ts';
-import { readRequest, responseIn, statuses, toBookie } from '../protocol.ts';
+import { asking, readRequest, responseOf, statuses } from '../protocol.ts';
 import { type Registry, registrationPath } from '../registry.ts';
 import type { ReadZnodes, StoredLedger } from './ledgers.ts';
 
@@ -17,13 +18,10 @@ const perCensus = 200;
 
 /** 0 if the bookie has no entry of the ledger. Undefined if it does not say. */
 const lengthOn = async (lines: Lines, bookie: Server, ledger: bigint): Promise<number | undefined> => {
-  const line = readRequest({ ledger, entry: lastEntry }).toString('latin1');
-  const answer = await lines.ask(
-    { ...bookie, ...toBookie, line, encoding: 'latin1', packet: true, maxBytes },
-    { signal: new AbortController().signal, deadlineMs },
-  );
+  const question = { ...bookie, ...asking(readRequest({ ledger, entry: lastEntry })), maxBytes };
+  const answer = await lines.ask(question, { signal: new AbortController().signal, deadlineMs });
   if (answer.kind !== 'answer') return undefined;
-  const { status, body } = responseIn(Buffer.from(answer.text, 'latin1').subarray(4));
+  const { status, body } = responseOf(answer);
   if (status === statuses.noLedger || status === statuses.noEntry) return 0;
   return status === statuses.ok ? Number(body.readBigInt64BE(lengthAt)) : undefined;
 };

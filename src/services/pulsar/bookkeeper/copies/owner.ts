@@ -10,7 +10,7 @@ export interface Owner {
 }
 
 /** Names in ZooKeeper are encoded as in a form. */
-const decoded = (name: string): string => new URLSearchParams(`name=${name}`).get('name') ?? name;
+export const decoded = (name: string): string => new URLSearchParams(`name=${name}`).get('name') ?? name;
 
 export const ownerOf = ({ custom }: Ledger): Owner => {
   const managedLedger = custom.get('pulsar/managed-ledger');

@@ -4,7 +4,6 @@ import type { HookCondition } from '../../../../cluster/lifecycle/hook-wait.ts';
 import { describeWork } from '../../../../cluster/reports/ledgers.ts';
 import type { BaseFacts } from '../../../../engine/profile/profile.ts';
 import { counted } from '../../../../lib/style.ts';
-import { lastKnown } from '../../../../model/reading.ts';
 import { bookieOn, type Observed } from '../observed.ts';
 import { firstTopics } from './census.ts';
 import { workOf } from './pace.ts';
@@ -72,6 +71,6 @@ export const launchCondition = (
 /** The number of ledgers that still have a copy on this host's bookie. */
 export const leftToDrain = (subject: Subject, facts: BaseFacts, observed: Observed): number | undefined => {
   const view = ledgerViewOf(subject, facts, observed);
-  const id = bookieOn(lastKnown(observed.volumes)?.value ?? []);
+  const id = bookieOn(observed.volumes);
   return view?.groups === undefined || id === undefined ? undefined : workOf(groupsOn(view, id)).ledgers;
 };

@@ -1,7 +1,6 @@
 /** Joins the census with the bookies as they are now. Status, checks, restarts and drains all go by this. Pure. */
 import { type Copies, ledgersReport } from '../../../../cluster/reports/ledgers.ts';
 import type { BaseFacts, ProfileInput } from '../../../../engine/profile/profile.ts';
-import { lastKnown } from '../../../../model/reading.ts';
 import type { Published } from '../../../../model/report.ts';
 import { bookieReport } from '../../reports.ts';
 import { holderOf, lostBecause } from '../holders.ts';
@@ -40,7 +39,7 @@ export const ledgerViewOf = (
   }: Pick<Observed, 'zookeeper' | 'volumes' | 'doubt' | 'count' | 'kept'>,
 ): LedgerView | undefined => {
   if (nodes === undefined) return undefined;
-  const own = bookieOn(lastKnown(volumes)?.value ?? []);
+  const own = bookieOn(volumes);
   const registry = registryOf(nodes, own);
   const reports = [
     { bookie: own, doubt: doubt !== undefined, kept: kept?.order.bookie },

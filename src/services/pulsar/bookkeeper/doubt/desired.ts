@@ -199,7 +199,7 @@ export const doubtStages = (input: Input, facts: Facts, observed: Observed): rea
       sideStage({ service, name, timeoutMs: 86_400_000, because: 'its copies were put in doubt' }, wants),
     ];
   const { until = 0, ...noted } = searchedNote(service).read(facts.state);
-  const bookie = bookieOn(lastKnown(observed.volumes)?.value ?? []);
+  const bookie = bookieOn(observed.volumes);
   if (searched === undefined || (noted.bookie === bookie && Math.abs(searched - until) < searchedEveryMs))
     return [];
   return [

@@ -1,5 +1,7 @@
 /** Searches a bookie's log for writes that failed on a full disk, which may have had room again before the agent looked. */
+
 import type { Units } from '../../../../host/units/port.ts';
+import { capped } from '../../../../lib/deadline.ts';
 import type { CallContext } from '../../../../model/call.ts';
 import { unitName } from '../places.ts';
 import type { Sign } from './doubt.ts';
@@ -28,7 +30,7 @@ export class LogWatch {
     if (Math.abs(now - this.searched) < pauseMs) return;
     const from = Math.min(this.searched, now);
     const search = { text, since: from - lateMs, until: Math.min(now, from + this.#spanMs) };
-    const brief = { signal: ctx.signal, deadlineMs: Math.min(searchMs, ctx.deadlineMs) };
+    const brief = capped(ctx, searchMs);
     try {
       const at = await units.lastLogged?.(unitName, search, brief);
       if (at !== undefined && at !== this.sign?.at)

@@ -1,7 +1,9 @@
 /** Gathers the signs of damage to this host's bookie, the doubt that is on record, and the verifier's progress. */
+
 import type * as z from 'zod';
 import type { BaseFacts, ServicePorts } from '../../../../engine/profile/profile.ts';
 import type { Files } from '../../../../host/files/port.ts';
+import { parseJson } from '../../../../lib/json.ts';
 import type { CallContext } from '../../../../model/call.ts';
 import { lastKnown } from '../../../../model/reading.ts';
 import { bookieOn, isExhausted, type Observed } from '../observed.ts';
@@ -27,14 +29,8 @@ const losses = new Map<string, Sign>();
 export const reportLostCopies = (bookie: string, at: number): void =>
   void losses.set(bookie, { because: 'a sample of its ledgers found lost copies', since: 0, at });
 
-const readJson = async <T>(files: Files, path: string, schema: z.ZodType<T>): Promise<T | undefined> => {
-  try {
-    const text = await files.read(path);
-    return text === undefined ? undefined : schema.parse(JSON.parse(text));
-  } catch {
-    return undefined;
-  }
-};
+const readJson = async <T>(files: Files, path: string, schema: z.ZodType<T>): Promise<T | undefined> =>
+  schema.safeParse(parseJson((await files.read(path).catch(() => undefined)) ?? '')).data;
 
 /** Undefined for a bookie that never ran. `failureOf` tells why the verifier failed. */
 export const observeDamage = async (
@@ -47,7 +43,7 @@ export const observeDamage = async (
 ): Promise<Damage | undefined> => {
   const volumes = lastKnown(seen.volumes)?.value ?? [];
   const unit = lastKnown(seen.unit)?.value;
-  const id = bookieOn(volumes);
+  const id = bookieOn(seen.volumes);
   const noted = doubtNote(service).whole(state);
   const [main] = volumes;
   if (id === undefined || main === undefined)
@@ -56,8 +52,10 @@ export const observeDamage = async (
 
   const { bookie = id, until } = searchedNote(service).read(state);
   const recorded = bookie === id ? until : undefined;
-  const watch = watches.get(id) ?? new LogWatch(recorded ?? Math.floor(unit?.startedAt ?? wall));
-  watches.set(id, watch);
+  const watch = watches.getOrInsertComputed(
+    id,
+    () => new LogWatch(recorded ?? Math.floor(unit?.startedAt ?? wall)),
+  );
   const [copies] = await Promise.all([
     Promise.all(volumes.map(({ path }) => readJson(files, doubtPath(path), doubtSchema))),
     watch.advance(units, wall, ctx),

@@ -1,18 +1,16 @@
 /** The order to run a lost host's bookie from its kept volumes: `agent ledgers recover` writes it, and the daemon carries it out. Pure. */
+
 import * as z from 'zod';
+import { parseJson } from '../../../../lib/json.ts';
 import { runtimeDirectory } from '../../../../model/places.ts';
 import { type UnitPlaces, unitPlaces } from '../../../common/places.ts';
-import { unit } from '../places.ts';
+import { helperUnit, unit } from '../places.ts';
 
 /** A reboot ends the order, as it ends the mounts. */
 export const orderPath = `${runtimeDirectory}/kept-bookie.json`;
 
 export const keptUnit: UnitPlaces = { ...unitPlaces('bookkeeper-kept'), logDirectory: unit.logDirectory };
-export const keptCopyingUnit: UnitPlaces = {
-  ...unitPlaces('bookkeeper-kept-copying'),
-  logDirectory: unit.logDirectory,
-  environmentPath: unit.environmentPath,
-};
+export const keptCopyingUnit = helperUnit('kept-copying');
 
 /** What needs no quoting in a unit or a settings file. */
 export const plainPath = /^(\/[\w.+@-]+)+$/;
@@ -30,10 +28,5 @@ const orderSchema = z.object({
 
 export type KeptOrder = z.output<typeof orderSchema>;
 
-export const parseOrder = (text: string | undefined): KeptOrder | undefined => {
-  try {
-    return orderSchema.safeParse(JSON.parse(text ?? 'null')).data;
-  } catch {
-    return undefined;
-  }
-};
+export const parseOrder = (text: string | undefined): KeptOrder | undefined =>
+  orderSchema.safeParse(parseJson(text ?? '')).data;
