@@ -48,6 +48,13 @@ const make = async (): Promise<AwsHarness> => {
     lifecycle: (id, words) => world.setLifecycle(id, words),
     terminate: (id) => world.terminate(id),
     desire: (count) => world.setDesired(group, count),
+    launchFrom: async (release) => {
+      const id = await world.rootVolumes.registerImage({
+        tags: release ? { 'hostkeel:release': release } : {},
+      });
+      await world.setLaunchImage(group, id);
+      return id;
+    },
     trouble: async (trouble) => {
       await faults.add({ ...groupAction, ...effects[trouble] });
     },
@@ -316,17 +323,6 @@ describe('Cloud: aws-asg, the metadata service', () => {
     expect(calls[0]?.action).toBe('token');
     expect(calls.filter((c) => c.action === 'token')).toHaveLength(1);
     expect(calls.filter((c) => c.status === 401)).toEqual([]);
-  });
-
-  it('leads to the image of a new host, and to the release in it', async () => {
-    const agent = world.h.agent();
-    const images = async () => agent.launchImages(await agent.identify(soon()), soon());
-    expect(await images()).toEqual([{}]);
-    for (const tags of [{}, { 'hostkeel:release': '0.7.0' }]) {
-      const id = await emulator().world.rootVolumes.registerImage({ tags });
-      await emulator().world.setLaunchImage(group, id);
-      expect(await images()).toEqual([{ id, release: tags['hostkeel:release'] }]);
-    }
   });
 
   it('and AWS receives only calls that the table of actions declares', async () => {

@@ -25,6 +25,10 @@ const make = async (): Promise<CloudHarness> => {
     desire: async (count) => {
       fake.list = { ...fake.list, desired: count };
     },
+    launchFrom: async (release) => {
+      fake.images = [{ id: 'ami-1', release }];
+      return 'ami-1';
+    },
     trouble: async (trouble) => {
       fake.trouble = trouble;
     },

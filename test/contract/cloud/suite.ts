@@ -19,6 +19,8 @@ export interface CloudHarness extends Harness {
   lifecycle(id: string, words: string, meaning: Lifecycle): Promise<void>;
   terminate(id: string): Promise<void>;
   desire(count: number): Promise<void>;
+  /** Gives the group's new hosts another image, and returns its id. */
+  launchFrom(release: string | undefined): Promise<string>;
   /** Every reading of the group or of its machines has it. */
   trouble(trouble: Trouble): Promise<void>;
   /** The group's list comes so. */
@@ -66,6 +68,24 @@ export const cloudSuite = (name: string, make: () => Promise<CloudHarness>): voi
     it('reports the desired size separately from the members', async () => {
       await world.h.desire(5);
       expect(await read()).toMatchObject({ desired: 5, members: [{}, {}, {}] });
+    });
+
+    it('leads to the image of a new host, and to the release in it', async () => {
+      const agent = world.h.agent();
+      const images = async () => agent.launchImages(await agent.identify(soon()), soon());
+      // Unknown is not the same as no image, which would let a change-over begin.
+      expect(await images()).toEqual([{}]);
+      for (const release of [undefined, '0.7.0']) {
+        const id = await world.h.launchFrom(release);
+        expect(await images()).toEqual([{ id, release }]);
+      }
+    });
+
+    it('does not answer for the images while the group cannot be read', async () => {
+      const agent = world.h.agent();
+      const identity = await agent.identify(soon());
+      await world.h.trouble('denied');
+      await expect(agent.launchImages(identity, soon())).rejects.toMatchObject({ fault: 'denied' });
     });
 
     it.each(words)('takes %s for %s', async (said, meaning) => {
