@@ -16,7 +16,6 @@ import type { ServiceReport } from '../../status/reports/service.ts';
 import type { Copies } from './copies.ts';
 import { jobRoutes, relayRoute } from './jobs.ts';
 import { peerRoutes } from './peer-routes.ts';
-import { isBrowser, onlyAtOwnNames } from './rebinding.ts';
 import { type Control, controlRoutes, localRoutes } from './routes.ts';
 import {
   close,
@@ -149,9 +148,7 @@ export const openPeerListener = async (
   copies?: Copies,
   more?: Routes['get'],
 ): Promise<Listeners> => {
-  // A load balancer's check may carry any name, and its refusal would take the cluster away from all clients.
-  const get = onlyAtOwnNames({ ...peerRoutes(view).get, ...more }, isBrowser);
-  const server = listenerFor({ get }, onError, copies);
+  const server = listenerFor({ get: { ...peerRoutes(view).get, ...more } }, onError, copies);
   await listen(server, peerAddress(api.peerListen));
   return { close: () => close(server) };
 };

@@ -24,7 +24,6 @@ import { copyKeyRoute } from './copy-key.ts';
 import { type PageParts, pageRoutes } from './page.ts';
 import { peerRoutes } from './peer-routes.ts';
 import { localStatusRoute } from './peer-status.ts';
-import { onlyAtOwnNames } from './rebinding.ts';
 import { type Answer, controlAnswer, json, type RouteRequest, type Routes } from './server.ts';
 import type { View } from './view-port.ts';
 
@@ -163,13 +162,13 @@ const reportRoutes = (view: View): Routes['get'] => ({
 });
 
 export const localRoutes = (view: View, page?: PageParts): Routes => ({
-  get: onlyAtOwnNames({
+  get: {
     ...peerRoutes(view).get,
     ...pageRoutes(view, page),
     ...reportRoutes(view),
     '/overview': async () => json(200, await view.overview()),
     '/metrics': () => ({ status: 200, type: 'text/plain; version=0.0.4', body: metricsText(view.metrics()) }),
-  }),
+  },
 });
 
 /** Timeout for all readings of one plan, ms. */

@@ -1,9 +1,11 @@
 /** Small HTTP listeners: GET, HEAD and OPTIONS from a table of routes, with limits on everything. */
+
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { OperatorError } from '../../model/errors.ts';
 import type { sealedType } from '../../providers/peers/exchange.ts';
 import { type Copies, copyHandler, isCopyRequest } from './copies.ts';
 import { LimitedServer, limits } from './limits.ts';
+import { isOwnName } from './rebinding.ts';
 
 export interface Answer {
   readonly status: number;
@@ -47,19 +49,24 @@ const bodyOf = async (request: IncomingMessage): Promise<string> => {
   return body;
 };
 
+const readingMethods = ['GET', 'HEAD', 'OPTIONS'];
+
 const allowed = (routes: Routes, path: string): string =>
-  [...(routes.get[path] ? ['GET', 'HEAD'] : []), ...(routes.post?.[path] ? ['POST'] : []), 'OPTIONS'].join(
-    ', ',
-  );
+  [...(routes.get[path] ? readingMethods : []), ...(routes.post?.[path] ? ['POST'] : [])].join(', ');
+
+const foreignName: Answer = {
+  status: 403,
+  body: "the header Host has a name that is not this host's. Remedy: ask at localhost or at an IP address; let a proxy send Host: localhost.\n",
+};
 
 const answerOf = async (routes: Routes, request: IncomingMessage, from?: string): Promise<Answer> => {
+  if (!isOwnName(request.headers.host)) return foreignName;
   const url = URL.parse(request.url ?? '/', 'http://agent');
   if (url === null) return { status: 400, body: 'invalid path\n' };
   const known = routes.get[url.pathname] ?? routes.post?.[url.pathname];
   if (known === undefined) return { status: 404, body: `no ${url.pathname} here\n` };
-  if (request.method === 'OPTIONS')
-    return { status: 204, headers: { allow: allowed(routes, url.pathname) }, body: '' };
-  const reading = request.method === 'GET' || request.method === 'HEAD';
+  // HAProxy's checks use OPTIONS by default, and pass with any success.
+  const reading = readingMethods.includes(request.method ?? '');
   const route = reading
     ? routes.get[url.pathname]
     : request.method === 'POST'
@@ -129,7 +136,8 @@ export const listenerFor = (
       onError,
     );
   // Any other upgrade that a client offers is ignored, and its request is answered normally.
-  const shouldUpgradeCallback = (request: IncomingMessage) => copies !== undefined && isCopyRequest(request);
+  const shouldUpgradeCallback = (request: IncomingMessage) =>
+    copies !== undefined && isCopyRequest(request) && isOwnName(request.headers.host);
   const server = new LimitedServer({ maxHeaderSize, shouldUpgradeCallback }, maxAnonymous);
   if (copies !== undefined) {
     const take = copyHandler(copies, (socket) => server.release(socket));

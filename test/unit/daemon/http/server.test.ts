@@ -47,13 +47,13 @@ describe('a listener', () => {
     expect(await ask(port, 'HEAD', '/health')).toMatchObject({ status: 200, body: '' });
   });
 
-  it('lists its methods for OPTIONS, and refuses the others', async () => {
+  it("answers OPTIONS, HAProxy's default for a check, with the status of GET", async () => {
+    const port = await serve({ get: { '/primary': () => ({ status: 503, body: 'not primary\n' }) } });
+    expect(await ask(port, 'OPTIONS', '/primary')).toMatchObject({ status: 503 });
+  });
+
+  it('refuses other methods, and lists its own', async () => {
     const port = await serve(routes);
-    expect(await ask(port, 'OPTIONS', '/health')).toEqual({
-      status: 204,
-      allow: 'GET, HEAD, OPTIONS',
-      body: '',
-    });
     expect(await ask(port, 'POST', '/health')).toEqual({
       status: 405,
       allow: 'GET, HEAD, OPTIONS',
