@@ -50,20 +50,12 @@ export const keepsTheRoleFromUsers = async ({ hosts }: Cluster): Promise<void> =
 
 export const answersNoForeignName = async ({ hosts }: Cluster): Promise<void> => {
   const [primary] = await rolesOf(hosts);
-  const asBrowser = async (address: string, port: string, path: string) => {
+  const answered = async (address: string, port: string, path: string) => {
     const under = (name: string) =>
-      statusOf(
-        primary,
-        'nobody',
-        address,
-        port,
-        `GET ${path} HTTP/1.0`,
-        `Host: ${name}:${port}`,
-        'Accept-Language: en',
-      );
+      statusOf(primary, 'nobody', address, port, `GET ${path} HTTP/1.0`, `Host: ${name}:${port}`);
     return `${path} ${await under(address)} ${await under('shop.example')}`;
   };
   for (const path of ['/', '/status', '/overview', '/peers', '/epochs', '/explain', '/metrics', '/primary'])
-    expect(await asBrowser('127.0.0.1', '8700', path)).toBe(`${path} 200 403`);
-  expect(await asBrowser(primary.address, '8701', '/primary')).toBe('/primary 200 403');
+    expect(await answered('127.0.0.1', '8700', path)).toBe(`${path} 200 403`);
+  expect(await answered(primary.address, '8701', '/primary')).toBe('/primary 200 403');
 };
