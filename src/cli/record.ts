@@ -1,8 +1,10 @@
 /** Records a command that changes state for `agent events`: who asked, for what, and how it ended. */
-import { existsSync, readFileSync } from 'node:fs';
+
+import { existsSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { eventPlaces, spoolEvent } from '../host/events/spool.ts';
 import { codeOf } from '../host/files/errors.ts';
+import { textOrEmpty } from '../host/files/text.ts';
 import { messageOf } from '../lib/message.ts';
 import { shellWord } from '../lib/shell.ts';
 import { type Exit, exitCodes, WrongHost } from '../model/errors.ts';
@@ -11,19 +13,11 @@ import type { Command, CommandContext, OptionSpec } from './command.ts';
 import { socketOf } from './commands/daemon-client.ts';
 import { describeFailure } from './failure.ts';
 
-const textOf = (path: string): string => {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    return '';
-  }
-};
-
 /** The kernel keeps who logged in, also through `su -`. Undefined for a process that no login has started. */
 const loginUser = (): string | undefined => {
-  const uid = textOf('/proc/self/loginuid');
+  const uid = textOrEmpty('/proc/self/loginuid');
   if (uid === '' || uid === '4294967295' || Number(uid) === process.getuid?.()) return undefined;
-  const accounts = textOf('/etc/passwd').split('\n');
+  const accounts = textOrEmpty('/etc/passwd').split('\n');
   return accounts.map((line) => line.split(':')).find((fields) => fields[2] === uid)?.[0] ?? `uid ${uid}`;
 };
 
@@ -41,7 +35,7 @@ export const callerOf = ({ env }: Pick<CommandContext, 'env'>): string =>
 
 /** The agent's own timers and steps. Some run every minute, and their failures are alerts. */
 export const isRoutine = ({ env }: CommandContext): boolean =>
-  !env['HOSTKEEL_CALLER'] && /\/hostkeel([-.][^/\n]+)?\.service$/m.test(textOf('/proc/self/cgroup'));
+  !env['HOSTKEEL_CALLER'] && /\/hostkeel([-.][^/\n]+)?\.service$/m.test(textOrEmpty('/proc/self/cgroup'));
 
 /** The placeholders of the options whose values are recorded. Any other may be SQL, a shell command or a password. */
 const shownValues = new Set('DIR DURATION END FILE HOST ID NAME STAGE TEXT VERSION'.split(' '));

@@ -7,6 +7,7 @@ import type { Snapshot } from '../engine/cycle/snapshot.ts';
 import type { Collector } from '../engine/facts/collect.ts';
 import type { Progress } from '../engine/pass-deps.ts';
 import type { BoundService } from '../engine/profile/bind.ts';
+import { Slots } from '../lib/slots.ts';
 import type { AgentConfig } from '../model/config.ts';
 import type { Facts } from '../model/facts.ts';
 import type { JsonObject } from '../model/json.ts';
@@ -108,7 +109,7 @@ export class Agent<L extends Loaded, A extends Assembled> implements RunningAgen
   #onFacts: (() => void) | undefined;
   readonly #backlogs = new Backlogs();
   /** Serializes plans and cycles: a plan made during a cycle would show only half of the cycle's work. */
-  #queue: Promise<unknown> = Promise.resolve();
+  readonly #turn = new Slots(1);
   /** Aborts a requested plan when a cycle starts, so that no cycle waits for it. */
   #planning = new AbortController();
 
@@ -173,14 +174,14 @@ export class Agent<L extends Loaded, A extends Assembled> implements RunningAgen
 
   async run(signal: AbortSignal, progress?: Progress, selection?: Selection): Promise<Snapshot> {
     this.#planning.abort();
-    return this.#serialized(async () => (await this.assembly(signal)).cycle.run(signal, progress, selection));
+    return this.#turn.run(async () => (await this.assembly(signal)).cycle.run(signal, progress, selection));
   }
 
   /** A plan that a cycle interrupts starts again after that cycle. */
   async plan(signal: AbortSignal): Promise<Plan> {
     const planning = new AbortController();
     try {
-      return await this.#serialized(async () => {
+      return await this.#turn.run(async () => {
         this.#planning = planning;
         const either = AbortSignal.any([signal, planning.signal]);
         return (await this.assembly(signal)).cycle.plan(either);
@@ -189,12 +190,6 @@ export class Agent<L extends Loaded, A extends Assembled> implements RunningAgen
       if (signal.aborted || !planning.signal.aborted) throw error;
       return this.plan(signal);
     }
-  }
-
-  #serialized<T>(work: () => Promise<T>): Promise<T> {
-    const mine = this.#queue.then(work, work);
-    this.#queue = mine.catch(() => undefined);
-    return mine;
   }
 
   /** Assembles the new configuration before it replaces the running one. That step finds references that do not resolve. */

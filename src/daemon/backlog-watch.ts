@@ -9,20 +9,17 @@ import { estimateOf, isFallingBehind, type Sample, withSample } from '../failove
 import { backlogReport } from '../failover/backlog/report.ts';
 import { successorBacklogs } from '../failover/backlog/successors.ts';
 import { statusesOf } from '../failover/switchover/snapshot.ts';
-import type { Clock } from '../host/clock/port.ts';
 import type { Row } from '../host/sql/port.ts';
 import { messageOf } from '../lib/message.ts';
 import { repeat } from '../lib/poll.ts';
 import type { Facts } from '../model/facts.ts';
 import type { FlowControl } from '../model/flow-control.ts';
-import type { Log } from '../model/log.ts';
 import type { PeerAnswer } from '../model/peer.ts';
 import type { ServiceReports } from '../model/report.ts';
 import type { RunningAgent } from './agent.ts';
+import { observedDatabase, type Parts } from './parts.ts';
 
-export interface BacklogWatchDeps {
-  readonly clock: Clock;
-  readonly log: Log;
+export interface BacklogWatchDeps extends Parts<'clock' | 'log'> {
   readonly agent: Pick<RunningAgent, 'facts' | 'status' | 'assembled'>;
   readonly service: Pick<ServicePorts, 'files' | 'sql'>;
   /** The newest answer of each peer. */
@@ -94,10 +91,8 @@ export class BacklogWatch {
   }
 
   #find(): Server | undefined {
-    const { facts, assembled } = this.#deps.agent;
-    const found = assembled?.services.find(
-      ({ guards, name }) => guards && facts?.observed[name] !== undefined,
-    );
+    const { facts } = this.#deps.agent;
+    const found = observedDatabase(this.#deps.agent);
     const control = facts && found?.flowControl?.(facts);
     if (facts === undefined || found === undefined || control === undefined) return undefined;
     // A server that has never let the agent in is left alone.

@@ -2,22 +2,20 @@
  * Sends this host's metrics to CloudWatch, once in each minute of the clock, so that a minute's sum counts the hosts. It uses only what
  * the agent has read anyway, and nothing waits for it. What cannot be sent is dropped.
  */
+
 import type { StatusBoard } from '../engine/cycle/snapshot.ts';
-import type { Clock } from '../host/clock/port.ts';
 import { messageOf } from '../lib/message.ts';
 import { repeat } from '../lib/poll.ts';
 import type { CallContext } from '../model/call.ts';
 import type { Datapoints } from '../model/cloudwatch.ts';
 import { OperatorError, ProviderError } from '../model/errors.ts';
-import type { Log } from '../model/log.ts';
 import type { Overview, Warning } from '../model/overview.ts';
 import { cloudWatchData } from '../status/reports/cloudwatch.ts';
 import type { RunningAgent } from './agent.ts';
 import type { View } from './http/view-port.ts';
+import type { Parts } from './parts.ts';
 
-export interface CloudWatchSenderDeps {
-  readonly clock: Clock;
-  readonly log: Log;
+export interface CloudWatchSenderDeps extends Parts<'clock' | 'log'> {
   readonly agent: Pick<RunningAgent, 'config'>;
   readonly board: Pick<StatusBoard, 'latest'>;
   readonly view: Pick<View, 'metrics'>;

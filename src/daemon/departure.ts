@@ -2,17 +2,15 @@
  * Notices within seconds that the Auto Scaling group is removing this host. A load balancer stops sending clients to a
  * leaving primary, and the next regular reading of the group may be a minute away.
  */
-import type { Clock } from '../host/clock/port.ts';
-import type { Wakeups } from '../host/clock/wakeups.ts';
+
 import { repeat } from '../lib/poll.ts';
 import type { CallContext } from '../model/call.ts';
 import type { AgentConfig } from '../model/config.ts';
 import type { Facts } from '../model/facts.ts';
 import { lastKnown } from '../model/reading.ts';
+import type { Parts } from './parts.ts';
 
-export interface DepartureDeps {
-  readonly clock: Clock;
-  readonly wakeups: Pick<Wakeups, 'wake'>;
+export interface DepartureDeps extends Parts<'clock' | 'wakeups'> {
   readonly agent: {
     readonly config: Pick<AgentConfig, 'cluster'>;
     readonly facts: Pick<Facts, 'identity' | 'members'> | undefined;

@@ -1,21 +1,17 @@
 /** The loop of the daemon's cycles: journal the hook events, run a cycle, log one sentence if something changed, wait. */
 
 import { selectionWake } from '../engine/cycle/selection-queue.ts';
-import type { Snapshot, StatusBoard } from '../engine/cycle/snapshot.ts';
+import type { Snapshot } from '../engine/cycle/snapshot.ts';
 import type { Progress } from '../engine/pass-deps.ts';
-import type { Clock } from '../host/clock/port.ts';
 import { jittered, type Wakeups } from '../host/clock/wakeups.ts';
 import type { AgentConfig } from '../model/config.ts';
-import type { Log } from '../model/log.ts';
 import { duesIn, type Outcome, urgentRestarts } from '../model/plan.ts';
 import type { RunningAgent } from './agent.ts';
 import { explain } from './explain.ts';
+import type { Parts } from './parts.ts';
 import type { Supervision } from './systemd/notify.ts';
 
-export interface LoopDeps {
-  readonly clock: Clock;
-  readonly log: Log;
-  readonly board: StatusBoard;
+export interface LoopDeps extends Parts<'clock' | 'log' | 'board'> {
   readonly wakeups: Wakeups;
   readonly supervision: Supervision;
   readonly random: () => number;

@@ -1,8 +1,6 @@
 /** All that the daemon does again and again, by name. A loop that fails ends the daemon. */
 
-import type { StatusBoard } from '../engine/cycle/snapshot.ts';
 import type { Guard } from '../failover/guard/guard.ts';
-import type { Log } from '../model/log.ts';
 import type { RunningAgent } from './agent.ts';
 import type { Alerts } from './alerts/alerts.ts';
 import type { BacklogWatch } from './backlog-watch.ts';
@@ -15,6 +13,7 @@ import type { Loop } from './loop.ts';
 import type { Notices } from './operations/notices.ts';
 import type { TerminationSwitchover } from './operations/switchover-on-termination.ts';
 import type { Upgrade } from './operations/upgrade.ts';
+import type { Parts } from './parts.ts';
 import type { ReplicaWatchDeps } from './replica-watch.ts';
 import { watchReplicas } from './replica-watch.ts';
 import type { ConfigurationWatch } from './rollout/watch.ts';
@@ -24,12 +23,11 @@ import type { VolumeWatch } from './volumes/watch.ts';
 type Loops = { readonly [name: string]: (signal: AbortSignal) => Promise<void> | undefined };
 
 export interface LoopParts
-  extends DepartureDeps,
+  extends Parts<'log' | 'board'>,
+    DepartureDeps,
     Pick<ServerWatchDeps, 'service'>,
     Pick<ReplicaWatchDeps, 'answers' | 'serving'> {
-  readonly log: Log;
   readonly agent: RunningAgent;
-  readonly board: StatusBoard;
   readonly cycles: Loop;
   readonly roles: (signal: AbortSignal) => Promise<void>;
   readonly guard: Guard;

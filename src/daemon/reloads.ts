@@ -1,27 +1,22 @@
 /** Reloads the configuration, for SIGHUP and for `agent once`, and says which one is in force. */
+
 import { resolve } from 'node:path';
 import { fileDigests } from '../config/file-digests.ts';
 import { dueAt } from '../engine/apply/record.ts';
-import type { StatusBoard } from '../engine/cycle/snapshot.ts';
-import type { Clock } from '../host/clock/port.ts';
 import type { Wakeups } from '../host/clock/wakeups.ts';
-import type { StateHolder } from '../host/state/holder.ts';
 import { messageOf } from '../lib/message.ts';
+import { Slots } from '../lib/slots.ts';
 import type { Paths } from '../model/config.ts';
 import { OperatorError } from '../model/errors.ts';
 import { type ByName, type InForce, type LoadedTree, startSettings } from '../model/in-force.ts';
-import type { Log } from '../model/log.ts';
 import type { RunningAgent } from './agent.ts';
 import type { Events } from './events/events.ts';
+import type { Parts } from './parts.ts';
 import type { Supervision } from './systemd/notify.ts';
 
-export interface ReloadsDeps {
-  readonly clock: Clock;
-  readonly log: Log;
+export interface ReloadsDeps extends Parts<'clock' | 'log' | 'board' | 'state'> {
   readonly paths: Paths;
   readonly agent: RunningAgent;
-  readonly state: StateHolder;
-  readonly board: StatusBoard;
   readonly supervision: Supervision;
   readonly wakeups: Wakeups;
   readonly events?: Pick<Events, 'record'>;
@@ -34,7 +29,7 @@ export class Reloads {
   #digests: ByName | undefined;
   /** When a reload last changed something, ms since boot. */
   #changedAt = Number.NEGATIVE_INFINITY;
-  #queue: Promise<unknown> = Promise.resolve();
+  readonly #turn = new Slots(1);
 
   constructor(deps: ReloadsDeps) {
     this.#deps = deps;
@@ -61,9 +56,7 @@ export class Reloads {
 
   /** Reloads without starting a cycle. Reloads are serialized, or a slow one could replace the result of a later one. */
   reload(): Promise<void> {
-    const mine = this.#queue.then(() => this.#reload());
-    this.#queue = mine.catch(() => undefined);
-    return mine;
+    return this.#turn.run(() => this.#reload());
   }
 
   /** Handles SIGHUP. A signal has no reply, so a refusal appears only in the log and the status. */

@@ -8,22 +8,19 @@ import { newestVoters } from '../cluster/voters/listed.ts';
 import { diskReport } from '../failover/disk/report.ts';
 import { inSyncLagSeconds } from '../failover/in-sync/fitness.ts';
 import { successorLagSeconds } from '../failover/role/voters.ts';
-import type { Clock } from '../host/clock/port.ts';
-import type { Wakeups } from '../host/clock/wakeups.ts';
 import { repeat } from '../lib/poll.ts';
 import type { PeerAnswer } from '../model/peer.ts';
 import { lastKnown } from '../model/reading.ts';
 import { isFreshStatus } from '../model/report.ts';
 import type { RunningAgent } from './agent.ts';
 import type { OwnView } from './http/view-port.ts';
+import type { Parts } from './parts.ts';
 
-export interface ReplicaWatchDeps {
-  readonly clock: Clock;
+export interface ReplicaWatchDeps extends Parts<'clock' | 'wakeups'> {
   readonly agent: Pick<RunningAgent, 'facts'>;
   /** The newest answer of each peer. */
   readonly answers: () => readonly PeerAnswer[];
   readonly serving: OwnView['serving'];
-  readonly wakeups: Pick<Wakeups, 'wake'>;
 }
 
 const everyMs = 1_500;

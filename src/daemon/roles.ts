@@ -1,9 +1,11 @@
 /** Connects the roles' loop to the daemon: to the failover hooks, the log, and the cycles. */
+
 import type { StatusBoard } from '../engine/cycle/snapshot.ts';
 import type { RoleLoop, RoleLoopHooks } from '../engine/roles/loop.ts';
 import type { JournaledEvent } from '../failover/hooks/inbox/journal.ts';
 import type { InboxWatch } from '../failover/hooks/inbox/watch.ts';
 import type { Wakeups } from '../host/clock/wakeups.ts';
+import { Slots } from '../lib/slots.ts';
 import type { Log } from '../model/log.ts';
 import { isConverged } from '../model/plan.ts';
 import { explain } from './explain.ts';
@@ -28,11 +30,8 @@ export const hookIntakeOf = ({ log, inbox, journal, roleLoop }: HookIntakeDeps):
       log.error(explain(error).fields, `failover events stay in the inbox: ${explain(error).message}`);
     }
   };
-  let last = Promise.resolve();
-  return () => {
-    last = last.then(take);
-    return last;
-  };
+  const turn = new Slots(1);
+  return () => turn.run(take);
 };
 
 export interface RoleHooksDeps {

@@ -11,14 +11,11 @@ import type { ProberDeps } from '../failover/guard/write-probe.ts';
 import { epochsReport } from '../failover/history/epochs.ts';
 import type { JournaledEvent } from '../failover/hooks/inbox/journal.ts';
 import { InboxWatch } from '../failover/hooks/inbox/watch.ts';
-import type { Clock } from '../host/clock/port.ts';
 import { Wakeups } from '../host/clock/wakeups.ts';
 import { isLocked } from '../host/lock/agent.ts';
 import type { Poolers } from '../host/sessions/poolers.ts';
-import type { StateHolder } from '../host/state/holder.ts';
 import type { DiskActivity } from '../host/volumes/port.ts';
 import type { Paths } from '../model/config.ts';
-import type { Log } from '../model/log.ts';
 import type { Outcome } from '../model/plan.ts';
 import type { OwnNews } from '../providers/peers/news.ts';
 import { besideHealth } from '../status/reports/sentence.ts';
@@ -35,7 +32,7 @@ import { Loop, type LoopDeps } from './loop.ts';
 import { type LoopParts, runLoops } from './loops.ts';
 import { ChangeOver, type ChangeOverDeps } from './operations/change-over.ts';
 import { ClusterPauses, type ClusterPausesDeps } from './operations/cluster-pause.ts';
-import { controlOf, withClusterCommands } from './operations/control.ts';
+import { controlOf } from './operations/control.ts';
 import { copiesOf } from './operations/copies.ts';
 import { drillOf } from './operations/drill.ts';
 import { Inquirer } from './operations/inquiry.ts';
@@ -51,13 +48,14 @@ import { TerminationSwitchover } from './operations/switchover-on-termination.ts
 import { SwitchoverRequester } from './operations/switchover-requester.ts';
 import { unblockOf } from './operations/unblock.ts';
 import { Upgrade } from './operations/upgrade.ts';
+import type { Parts } from './parts.ts';
 import { Reloads } from './reloads.ts';
 import { hookIntakeOf, roleHooksOf } from './roles.ts';
 import { ConfigurationWatch, type ConfigurationWatchDeps } from './rollout/watch.ts';
 import { RootReplacement, type RootReplacementDeps } from './root/replacement.ts';
 import { DataSize } from './status/data-size.ts';
 import { ImageCheck, imageBuiltAt, imageCheckFile } from './status/image.ts';
-import { type OverviewReader, type OverviewReaderDeps, overviewViewOf } from './status/overview.ts';
+import { type OverviewReaderDeps, overviewViewOf } from './status/overview.ts';
 import type { ViewDeps } from './status/view.ts';
 import { type Notify, Supervision } from './systemd/notify.ts';
 import { keepTicking } from './systemd/ticks.ts';
@@ -69,20 +67,18 @@ export interface OwnFactsSource {
 }
 
 export interface DaemonDeps
-  extends Pick<LoopParts, 'assemble' | 'serveCredentials'>,
+  extends Parts<'clock' | 'log' | 'state'>,
+    Pick<LoopParts, 'assemble' | 'serveCredentials'>,
     Pick<ConfigurationWatchDeps, 'stored'>,
     Pick<CloudWatchSenderDeps, 'putMetrics'>,
     Pick<RootReplacementDeps, 'savedState'>,
     Pick<EventsDeps, 'repairs'> {
-  readonly clock: Clock;
-  readonly log: Log;
   readonly notify: Notify;
   readonly paths: Paths;
   readonly watchdogMs: number;
   /** The version of this program. Plans are made only for callers of the same version. */
   readonly version: string;
   readonly agent: RunningAgent;
-  readonly state: StateHolder;
   readonly own: OwnFactsSource;
   readonly service: ServicePorts;
   readonly poolers?: Poolers;
@@ -101,7 +97,7 @@ export interface DaemonDeps
   readonly activity: DiskActivity;
   readonly journal: () => Promise<readonly JournaledEvent[]>;
   readonly measure: RebuildDeps['measure'];
-  readonly remove?: Control['remove'];
+  readonly remove: Control['remove'];
   readonly volumes?: VolumeWatch;
   readonly sentence: (outcome: Outcome) => string;
   /** Called after each cycle. */
@@ -165,7 +161,7 @@ const controlsOf = (
   const cluster = new ClusterPauses({ clock, log, roles, services, control, cycle });
   const drill = drillOf({ agent, service, cycle });
   const unblock = unblockOf({ agent, cycle, log, wakeups }, service);
-  return { ...control, switchover, promotion, rebuild, cluster, drill, unblock };
+  return { ...control, switchover, promotion, rebuild, cluster, drill, unblock, remove: deps.remove };
 };
 
 /** Checks the fencing setup after each non-urgent cycle, so that a replica reports before a failover that it would get no lease. */
@@ -179,48 +175,6 @@ const checkFencingSetup = async (
     latest.facts.peers.length > 0 && agent.assembled?.services.some(({ guards }) => guards) === true;
   board.unfenced = mayLead ? await missing() : undefined;
 };
-
-/** Builds the loop's callbacks: the log line of a cycle, and the work that follows it. */
-const loopDepsOf = (
-  { clock, log, agent, sentence, missingCloser, ended }: DaemonDeps,
-  board: StatusBoard,
-  {
-    alerts,
-    imageCheck,
-    overviews,
-    termination,
-    maintenance,
-    changeOver,
-    root,
-  }: {
-    alerts: Alerts;
-    imageCheck: ImageCheck;
-    overviews: OverviewReader;
-    termination: TerminationSwitchover;
-    maintenance: RestartSwitchover;
-    changeOver: ChangeOver;
-    root: RootReplacement;
-  },
-): Omit<LoopDeps, 'wakeups' | 'supervision' | 'takeHooks'> => ({
-  clock,
-  log,
-  board,
-  random: Math.random,
-  sentence: (outcome) => withNames(besideHealth(sentence(outcome), overviews.cached()), overviews.names()),
-  ended: (snapshot) => {
-    imageCheck.logResult();
-    void alerts.start();
-    overviews.remember(snapshot.facts.peers);
-    void overviews.units.read();
-    checkFencingSetup({ board, agent }, missingCloser).catch(() => undefined);
-    termination.check(snapshot.facts);
-    void maintenance.check(snapshot);
-    void changeOver.check(snapshot.facts);
-    root.tend();
-    return ended(snapshot);
-  },
-  present: () => ({ config: agent.config, cycle: agent }),
-});
 
 /** Runs until the signal aborts. The caller holds the lock. Rejects only if the daemon could not start. */
 export const runDaemon = async (deps: DaemonDeps, signal: AbortSignal): Promise<void> => {
@@ -304,7 +258,7 @@ export const runDaemon = async (deps: DaemonDeps, signal: AbortSignal): Promise<
     },
     events.extend(alerts.extend(cloudWatch.extend(view))),
     {
-      ...withClusterCommands({ ...controls, remove: deps.remove }, agent, overviews),
+      ...controls,
       configuration,
       alerts,
       upgrade,
@@ -318,10 +272,28 @@ export const runDaemon = async (deps: DaemonDeps, signal: AbortSignal): Promise<
     copiesOf({ agent, log, keys: () => view.peerKey()?.copyKeys() ?? [] }),
   );
   const cycles = new Loop({
-    ...loopDepsOf(deps, board, { alerts, imageCheck, overviews, termination, maintenance, changeOver, root }),
+    clock,
+    log,
+    board,
     wakeups,
     supervision,
     takeHooks,
+    random: Math.random,
+    present: () => ({ config: agent.config, cycle: agent }),
+    sentence: (outcome) =>
+      withNames(besideHealth(deps.sentence(outcome), overviews.cached()), overviews.names()),
+    ended: (snapshot) => {
+      imageCheck.logResult();
+      void alerts.start();
+      overviews.remember(snapshot.facts.peers);
+      void overviews.units.read();
+      checkFencingSetup({ board, agent }, deps.missingCloser).catch(() => undefined);
+      termination.check(snapshot.facts);
+      void maintenance.check(snapshot);
+      void changeOver.check(snapshot.facts);
+      root.tend();
+      return deps.ended(snapshot);
+    },
   });
   const ticks = (until: AbortSignal) => keepTicking(supervision, paths.runtime, readAgain, until);
   const parts = {

@@ -1,27 +1,23 @@
 /** Wakes the loop when the answer to a service's watched queries changes. It decides nothing. */
+
 import type { ServicePorts } from '../engine/profile/profile.ts';
-import type { Clock } from '../host/clock/port.ts';
-import type { Wakeups } from '../host/clock/wakeups.ts';
 import { repeat } from '../lib/poll.ts';
-import { ProviderError } from '../model/errors.ts';
+import { hasFault } from '../model/errors.ts';
 import type { ServerWatch } from '../model/server-watch.ts';
 import type { RunningAgent } from './agent.ts';
+import { observedDatabase, type Parts } from './parts.ts';
 
-export interface ServerWatchDeps {
-  readonly clock: Clock;
+export interface ServerWatchDeps extends Parts<'clock' | 'wakeups'> {
   readonly agent: Pick<RunningAgent, 'facts' | 'assembled'>;
   readonly service: Pick<ServicePorts, 'sql'>;
-  readonly wakeups: Pick<Wakeups, 'wake'>;
 }
 
 const everyMs = 1_500;
 /** A query that hangs keeps its connection on the server, so it is repeated less often, ms. */
 const afterTimeoutMs = 15_000;
 
-const watchesOf = ({ facts, assembled }: ServerWatchDeps['agent']): readonly ServerWatch[] => {
-  const found = assembled?.services.find(({ guards, name }) => guards && facts?.observed[name] !== undefined);
-  return (facts && found?.watches?.(facts)) ?? [];
-};
+const watchesOf = (agent: ServerWatchDeps['agent']): readonly ServerWatch[] =>
+  (agent.facts && observedDatabase(agent)?.watches?.(agent.facts)) ?? [];
 
 export const watchServer = async (deps: ServerWatchDeps, signal: AbortSignal): Promise<void> => {
   const { clock, agent, service, wakeups } = deps;
@@ -37,7 +33,7 @@ export const watchServer = async (deps: ServerWatchDeps, signal: AbortSignal): P
       if (answer !== answers.get(name)) wakeups.wake(`its server's ${name} have changed`);
       answers.set(name, answer);
     } catch (error) {
-      const hangs = error instanceof ProviderError && error.fault === 'timeout';
+      const hangs = hasFault(error, 'timeout');
       if (hangs) notBefore.set(name, clock.now().mono + afterTimeoutMs);
     }
   };

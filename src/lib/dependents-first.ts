@@ -9,8 +9,7 @@ export const dependentsFirst = async (
   const dependents = new Map([...names].map((name) => [name, new Set<string>()]));
   // A Map also visits the entries that are added on the way.
   for (const name of dependents.keys())
-    for (const needed of needs(name))
-      dependents.set(needed, (dependents.get(needed) ?? new Set<string>()).add(name));
+    for (const needed of needs(name)) dependents.getOrInsert(needed, new Set()).add(name);
   const turns = new Map<string, Promise<unknown>>();
   const turn = (name: string): Promise<unknown> => {
     const known = turns.get(name);

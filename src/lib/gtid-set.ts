@@ -25,12 +25,6 @@ export const withNumber = (intervals: readonly Interval[], number: number): read
   return [...intervals.slice(0, Math.max(at, 0)), ...near, ...intervals.slice(at + 2)];
 };
 
-const add = (set: Map<string, Interval[]>, source: string, interval: Interval): void => {
-  const known = set.get(source) ?? [];
-  known.push(interval);
-  set.set(source, known);
-};
-
 /** Undefined when the text is no GTID set: nothing may be concluded from it. */
 export const parseGtidSet = (text: string): GtidSet | undefined => {
   const set = new Map<string, Interval[]>();
@@ -43,7 +37,8 @@ export const parseGtidSet = (text: string): GtidSet | undefined => {
       const match = range.exec(field);
       const from = Number(match?.[1]);
       const to = Number(match?.[2] ?? match?.[1]);
-      if (match !== null && from > 0 && from <= to && to <= 2 ** 63) add(set, source, [from, to]);
+      if (match !== null && from > 0 && from <= to && to <= 2 ** 63)
+        set.getOrInsert(source, []).push([from, to]);
       else if (match === null && /^[a-z_][a-z0-9_]{0,31}$/.test(field)) source = `${id}:${field}`;
       else return undefined;
     }

@@ -2,9 +2,5 @@
 
 export const onceEach = <K extends object, V extends object>(compute: (key: K) => V): ((key: K) => V) => {
   const known = new WeakMap<K, V>();
-  return (key) => {
-    const value = known.get(key) ?? compute(key);
-    known.set(key, value);
-    return value;
-  };
+  return (key) => known.getOrInsertComputed(key, compute);
 };

@@ -47,6 +47,9 @@ export class ProviderError extends OperatorError {
   }
 }
 
+export const hasFault = (error: unknown, ...faults: readonly ProviderFault[]): error is ProviderError =>
+  error instanceof ProviderError && faults.includes(error.fault);
+
 /** A server has answered, and has no TLS or a certificate that cannot be verified. It was sent no password. */
 export class UnverifiedServer extends ProviderError {}
 

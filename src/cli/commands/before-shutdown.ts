@@ -5,7 +5,7 @@
 
 import { isFields } from '../../lib/json.ts';
 import { type Command, flag, optionFlag } from '../command.ts';
-import { askDaemon, refusalOf } from './daemon-client.ts';
+import { askIfRunning } from './daemon-client.ts';
 
 /** More than the daemon takes, and less than the units' TimeoutStopSec=; ms. */
 const deadlinesMs = { host: 55_000, server: 18_000 };
@@ -18,11 +18,9 @@ export const command: Command = {
   options: [flag('server', 'only the database server stops, so nothing is switched over')],
   run: async (ctx) => {
     const isServer = optionFlag(ctx.options, 'server');
-    const answer = isServer
-      ? await askDaemon(ctx, 'POST', '/before-stop', { deadlineMs: deadlinesMs.server })
-      : await askDaemon(ctx, 'POST', '/before-shutdown', { deadlineMs: deadlinesMs.host });
-    if (answer !== undefined && answer.status !== 200) throw refusalOf(answer);
-    const body = answer?.body;
+    const body = isServer
+      ? await askIfRunning(ctx, 'POST', '/before-stop', { deadlineMs: deadlinesMs.server })
+      : await askIfRunning(ctx, 'POST', '/before-shutdown', { deadlineMs: deadlinesMs.host });
     const what = isServer ? 'the server stops' : 'the shutdown goes on';
     ctx.stdout.write(`${what}: ${isFields(body) ? body['because'] : 'no agent runs'}\n`);
     return 'ok';

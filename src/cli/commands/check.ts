@@ -6,10 +6,9 @@ import { openAgent } from '../../daemon/wiring/open.ts';
 import { runChecks } from '../../engine/checks.ts';
 import { type BoundService, bindServices } from '../../engine/profile/bind.ts';
 import { styled } from '../../lib/style.ts';
-import { didYouMean } from '../../lib/suggest.ts';
 import { commandStartupMs } from '../../model/call.ts';
 import { hasPeers } from '../../model/config.ts';
-import { type Exit, OperatorError, withoutCluster } from '../../model/errors.ts';
+import { type Exit, withoutCluster } from '../../model/errors.ts';
 import { replicatedIn } from '../../model/replicated.ts';
 import type { Verdict } from '../../model/verdict.ts';
 import { profiles } from '../../services/index.ts';
@@ -23,6 +22,7 @@ import {
   clusterReport,
 } from '../../status/reports/check.ts';
 import { checkFormats } from '../../status/reports/check-formats.ts';
+import { checkName } from '../../status/reports/unknown-name.ts';
 import type { UpReport } from '../../up/types.ts';
 import { type Command, type CommandContext, emit, flag, optionFlag, optionText, valued } from '../command.ts';
 import { askOverview } from './daemon-client.ts';
@@ -77,14 +77,7 @@ const refuseUnknownServices = (
   services: readonly { readonly name: string }[],
 ): void => {
   const names = services.map((s) => s.name);
-  const unknownName = args.find((a) => !names.includes(a));
-  if (unknownName === undefined) return;
-  const hint = didYouMean(unknownName, names) || `: services are ${names.join(', ')}`;
-  throw new OperatorError(
-    'usage',
-    `there is no service "${unknownName}" on this host${hint}`,
-    'name one of them, or none for all',
-  );
+  for (const name of args) checkName('service', name, names);
 };
 
 /** `agent up` runs the checks itself: only it has the programs' environment. */

@@ -3,15 +3,17 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Snapshot } from '../../engine/cycle/snapshot.ts';
 import { styled } from '../../lib/style.ts';
-import { type Exit, OperatorError, ProviderError } from '../../model/errors.ts';
+import { type Exit, hasFault, OperatorError } from '../../model/errors.ts';
 import type { Selection } from '../../model/selection.ts';
 import { outcomeExit, outcomeReport, outcomeText } from '../../status/reports/outcome.ts';
 import type { StatusReport } from '../../status/reports/status.ts';
 import { type CommandContext, emit, optionMs } from '../command.ts';
-import { askDaemon, refusalOf } from './daemon-client.ts';
+import { askIfRunning, withQuery } from './daemon-client.ts';
 
 /** Delay between requested cycles while other hosts are waited for, ms. */
 const betweenMs = 2_000;
+
+type CycleReport = StatusReport & { readonly changed?: boolean };
 
 export const limitOf = ({ options }: CommandContext, defaultMs: number): number =>
   optionMs(options, 'timeout', '90s or 15m') ?? defaultMs;
@@ -22,19 +24,12 @@ export const printOutcome = (ctx: CommandContext, outcome: Snapshot['outcome']):
   return outcomeExit(outcome);
 };
 
-const pathOf = (selection: Selection | undefined): string => {
-  if (selection === undefined) return '/cycle';
-  const query = new URLSearchParams();
-  for (const key of ['only', 'from'] as const) for (const name of selection[key]) query.append(key, name);
-  return `/cycle-of?${query}`;
-};
-
 /** Explains a time-out of a question to the daemon. */
 export const explainTimeout = async <T>(answer: Promise<T>): Promise<T> => {
   try {
     return await answer;
   } catch (error) {
-    if (!(error instanceof ProviderError) || error.fault !== 'timeout') throw error;
+    if (!hasFault(error, 'timeout')) throw error;
     throw new OperatorError(
       'tempfail',
       'the running agent did not finish its cycle before the timeout',
@@ -59,13 +54,13 @@ export const byDaemon = async (
     readonly conclude?: typeof printOutcome;
   } = {},
 ): Promise<Exit | undefined> => {
+  const path = selection === undefined ? '/cycle' : withQuery('/cycle-of', { ...selection });
   // After a reload, one of the daemon's own cycles may do the work first.
   for (let printed = '', changed = reloaded; ;) {
     const limits = { deadlineMs: Math.max(1, until - Date.now()) };
-    const answer = await explainTimeout(askDaemon(ctx, 'POST', pathOf(selection), limits));
+    const answer = await explainTimeout(askIfRunning<CycleReport>(ctx, 'POST', path, limits));
     if (answer === undefined) return undefined;
-    if (answer.status !== 200) throw refusalOf(answer);
-    const { stages, ...cycle } = answer.body as StatusReport & { readonly changed?: boolean };
+    const { stages, ...cycle } = answer;
     changed ||= cycle.changed === true || stages.some((s) => s.done.length > 0);
     const outcome: Snapshot['outcome'] = { stages, changed };
     const exit = outcomeExit(outcome);

@@ -4,9 +4,9 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { createHttp } from '../../host/http/node.ts';
 import type { Paths } from '../../model/config.ts';
-import { type Exit, OperatorError, ProviderError } from '../../model/errors.ts';
+import { type Exit, hasFault, OperatorError } from '../../model/errors.ts';
 import type { OverviewReport } from '../../model/overview.ts';
-import type { CommandContext } from '../command.ts';
+import type { CommandContext, Options } from '../command.ts';
 
 export const socketOf = (paths: Paths): string => join(paths.runtime, 'agent.sock');
 
@@ -56,7 +56,7 @@ export const askDaemon = async (
     );
     return { status: answer.status, body: parsed(answer.body) };
   } catch (error) {
-    if (error instanceof ProviderError && error.fault === 'unreachable') return undefined;
+    if (hasFault(error, 'unreachable')) return undefined;
     throw error;
   }
 };
@@ -74,15 +74,27 @@ const howToStart = ({ config }: Paths): string =>
     ? 'start it: systemctl start --no-block hostkeel'
     : `write ${config}, then start it: systemctl start --no-block hostkeel\nfor a cluster elsewhere, add --group NAME`;
 
+/** Undefined if no daemon runs. Throws its refusal. */
+export const askIfRunning = async <T>(...question: Parameters<typeof askDaemon>): Promise<T | undefined> => {
+  const answer = await askDaemon(...question);
+  if (answer !== undefined && answer.status !== 200) throw refusalOf(answer);
+  return answer?.body as T | undefined;
+};
+
 /** For commands that only the daemon can answer. */
 export const needDaemon = async <T>(...question: Parameters<typeof askDaemon>): Promise<T> => {
   const [{ paths }] = question;
-  const answer = await askDaemon(...question);
-  if (answer === undefined) {
-    throw new OperatorError('unavailable', `no agent listens on ${socketOf(paths)}`, howToStart(paths));
-  }
-  if (answer.status !== 200) throw refusalOf(answer);
-  return answer.body as T;
+  const body = await askIfRunning<T>(...question);
+  if (body !== undefined) return body;
+  throw new OperatorError('unavailable', `no agent listens on ${socketOf(paths)}`, howToStart(paths));
+};
+
+/** A route with its parameters. A flag that is set becomes `yes`; one that is not is left out. */
+export const withQuery = (path: string, parameters: Options): string => {
+  const pairs = Object.entries(parameters).flatMap(([name, value]) =>
+    [value ?? false].flat().flatMap((one) => (one === false ? [] : [[name, one === true ? 'yes' : one]])),
+  );
+  return `${path}?${new URLSearchParams(pairs as [string, string][])}`;
 };
 
 /** The cluster's overview. Undefined if no daemon runs, or it cannot answer yet. */

@@ -26,6 +26,28 @@ const candidatesOf = async (ctx: CommandContext): Promise<readonly Candidate[]> 
   );
 };
 
+/** What the one service with a server has. `name`: the service that was asked for, if any. */
+export const onlyDatabase = <Access>(
+  verb: string,
+  name: string | undefined,
+  asked: readonly (readonly [service: string, access: Access | undefined])[],
+): Access => {
+  const found = asked.filter(([, access]) => access !== undefined);
+  const [service, access] = found[0] ?? [];
+  if (access === undefined)
+    throw new OperatorError(
+      'unavailable',
+      `${name ?? 'this host'} has no MySQL, MariaDB or PostgreSQL server that is set up`,
+      'agent status',
+    );
+  if (found.length === 1) return access;
+  throw new OperatorError(
+    'usage',
+    `this host has several databases: ${found.map(([one]) => one).join(', ')}`,
+    `name one: agent ${verb} ${service}`,
+  );
+};
+
 /** `hint` ends the message for a `name` that is no service. */
 export const findDatabase = async (
   ctx: CommandContext,
@@ -34,20 +56,7 @@ export const findDatabase = async (
   hint = ', or none',
 ): Promise<SqlClient> => {
   const all = await candidatesOf(ctx);
-  const found = (name === undefined ? all : [serviceNamed(name, all, hint)]).filter(
-    ({ sqlClient }) => sqlClient,
-  );
-  const [first] = found;
-  if (first?.sqlClient === undefined)
-    throw new OperatorError(
-      'unavailable',
-      `${name ?? 'this host'} has no MySQL, MariaDB or PostgreSQL server that is set up`,
-      'agent status',
-    );
-  if (found.length === 1) return first.sqlClient;
-  throw new OperatorError(
-    'usage',
-    `this host has several databases: ${found.map((one) => one.name).join(', ')}`,
-    `name one: agent ${verb} ${first.name}`,
-  );
+  const asked = name === undefined ? all : [serviceNamed(name, all, hint)];
+  const clients = asked.map((one) => [one.name, one.sqlClient] as const);
+  return onlyDatabase(verb, name, clients);
 };

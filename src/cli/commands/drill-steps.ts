@@ -13,7 +13,7 @@ import { OperatorError } from '../../model/errors.ts';
 import type { OverviewMember } from '../../model/overview.ts';
 import type { Objection } from '../../model/switchover.ts';
 import type { CommandContext } from '../command.ts';
-import { needDaemon } from './daemon-client.ts';
+import { needDaemon, withQuery } from './daemon-client.ts';
 import { stayWith, whileCut } from './drill-cut.ts';
 import type { Ledger, LedgerDeps } from './drill-ledger.ts';
 
@@ -87,12 +87,11 @@ export class Steps {
   }
 
   async switchover(what: LiveStep['what'], to?: string, waitMs = patienceMs): Promise<void> {
-    const query = new URLSearchParams({ go: 'yes', ...(to === undefined ? {} : { to }) });
     let report: SwitchoverReport | undefined;
     let from: number = 0;
     await this.#until(async () => {
       from = Date.now();
-      report = await ask<SwitchoverReport>(this.#ctx, 'POST', `/switchover?${query}`);
+      report = await ask<SwitchoverReport>(this.#ctx, 'POST', withQuery('/switchover', { go: true, to }));
       return report.reasons;
     }, waitMs);
     await this.#measure(what, from, from, (by) => by === report?.to?.address);

@@ -8,7 +8,7 @@ import { parseDuration, showDuration } from '../../lib/quantity.ts';
 import { type Exit, OperatorError } from '../../model/errors.ts';
 import { type Command, emit, flag, optionFlag, optionText, valued } from '../command.ts';
 import { withYes } from '../reach.ts';
-import { needDaemon } from './daemon-client.ts';
+import { needDaemon, withQuery } from './daemon-client.ts';
 import { naming } from './naming.ts';
 
 /** Timeout, ms. A drill takes a whole cycle. */
@@ -85,12 +85,8 @@ export const command: Command = {
         '--lose is for a loss, --to for a switchover',
         'use --lose HOST, or --graceful --to HOST',
       );
-    const query = new URLSearchParams({
-      ...(lose === undefined ? {} : { lose }),
-      ...(to === undefined ? {} : { to }),
-      ...(graceful ? { graceful: 'yes' } : {}),
-    });
-    const report = await needDaemon<DrillReport>(ctx, 'POST', `/drill?${query}`, { deadlineMs });
+    const path = withQuery('/drill', { lose, to, graceful });
+    const report = await needDaemon<DrillReport>(ctx, 'POST', path, { deadlineMs });
     emit(ctx, report, () => drillText(report));
     return exits[report.outcome];
   }),

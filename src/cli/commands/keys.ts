@@ -124,7 +124,7 @@ const run = async (ctx: CommandContext): Promise<Exit> => {
     return 'ok';
   }
   const kind = kindOf(key, reports);
-  const lock = report.secret.provider === 'file' ? await lockFile(ctx) : undefined;
+  using _lock = report.secret.provider === 'file' ? await lockFile(ctx) : undefined;
   try {
     const { rotate } = await import('../keys/rotation.ts');
     const ports = await portsOf(ctx, key, kind, report);
@@ -141,8 +141,6 @@ const run = async (ctx: CommandContext): Promise<Exit> => {
     if (!ctx.signal.aborted) throw error;
     // After the last step, the same command would begin another rotation.
     throw new OperatorError('tempfail', 'interrupted', commandLine(ctx, 'resume', key));
-  } finally {
-    lock?.release();
   }
 };
 

@@ -10,7 +10,7 @@ import type { Paths } from '../../model/config.ts';
 import { OperatorError } from '../../model/errors.ts';
 import { differing, type InForce, type OnDisk, startSettings } from '../../model/in-force.ts';
 import type { CommandContext } from '../command.ts';
-import { askDaemon, refusalOf } from './daemon-client.ts';
+import { askIfRunning } from './daemon-client.ts';
 
 /** Imports late: unchanged YAML files are compared without the schema and the services. */
 export const loadFiles = async (file: string): Promise<LoadedConfig> => {
@@ -22,12 +22,8 @@ export const loadFiles = async (file: string): Promise<LoadedConfig> => {
 };
 
 /** The configuration that the daemon has loaded. Undefined if none runs. */
-export const askInForce = async (ctx: CommandContext, deadlineMs: number): Promise<InForce | undefined> => {
-  const answer = await askDaemon(ctx, 'GET', '/configuration', { deadlineMs });
-  if (answer === undefined) return undefined;
-  if (answer.status !== 200) throw refusalOf(answer);
-  return answer.body as InForce;
-};
+export const askInForce = (ctx: CommandContext, deadlineMs: number): Promise<InForce | undefined> =>
+  askIfRunning(ctx, 'GET', '/configuration', { deadlineMs });
 
 const changedTaskFiles = async ({ trees = [] }: InForce, paths: Paths): Promise<readonly string[]> => {
   if (trees.length === 0) return [];

@@ -117,8 +117,12 @@ const selectionOf = ({ options }: CommandContext): Selection | undefined => {
   return only.length + from.length === 0 ? undefined : { only, from };
 };
 
-/** Runs the cycles with the peer listener open: peers must be able to query this host while it waits for them. */
-const runCycles = async (ctx: CommandContext, until: number): Promise<Exit> => {
+/**
+ * Holds the agent's lock, so that nothing else acts meanwhile. The peer listener is open: peers must be able to query this host
+ * while it waits for them.
+ */
+const runWithoutDaemon = async (ctx: CommandContext, until: number): Promise<Exit> => {
+  using _lock = lockAgent(ctx.paths, 'agent once');
   await prepareStored(ctx);
   const { adapters, agent, state, proofs, journal } = await openAgent({
     ...ctx,
@@ -165,16 +169,6 @@ const runCycles = async (ctx: CommandContext, until: number): Promise<Exit> => {
     }
   } finally {
     await listener?.close();
-  }
-};
-
-/** Runs without a daemon. Holds the agent's lock, so that nothing else acts meanwhile. */
-const runWithoutDaemon = async (ctx: CommandContext, until: number): Promise<Exit> => {
-  const lock = lockAgent(ctx.paths, 'agent once');
-  try {
-    return await runCycles(ctx, until);
-  } finally {
-    lock.release();
   }
 };
 

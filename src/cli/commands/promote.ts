@@ -3,32 +3,14 @@
 import { type PromotionReport, promotionStepText, promotionText } from '../../failover/promotion/report.ts';
 import { objectionText } from '../../failover/switchover/report.ts';
 import { OperatorError } from '../../model/errors.ts';
-import { type Command, type CommandContext, emit, flag, optionFlag, optionText, valued } from '../command.ts';
+import { type Command, emit, flag, optionFlag, valued } from '../command.ts';
 import { withYes } from '../reach.ts';
-import { needDaemon } from './daemon-client.ts';
+import { needDaemon, withQuery } from './daemon-client.ts';
 import { naming } from './naming.ts';
-import { dryRunOption, type Ending, planExit, timeoutOf, timeoutOption, watch } from './watch.ts';
+import { dryRunOption, type Ending, planExit, timeoutOf, timeoutOption, watchBegun } from './watch.ts';
 
 /** Timeout, ms. The decision takes a whole cycle. */
 const planMs = 60_000;
-
-const ask = async (ctx: CommandContext, go: boolean): Promise<PromotionReport> => {
-  const to = optionText(ctx.options, 'to');
-  const query = new URLSearchParams({
-    ...(to === undefined ? {} : { to }),
-    ...(optionFlag(ctx.options, 'give-up-transactions') ? { 'give-up': 'yes' } : {}),
-    ...(go ? { go: 'yes' } : {}),
-  });
-  return needDaemon<PromotionReport>(ctx, 'POST', `/promotion?${query}`, { deadlineMs: planMs });
-};
-
-const watchPromotion = (ctx: CommandContext, first: PromotionReport): Promise<PromotionReport> =>
-  watch(ctx, first, {
-    poll: () => needDaemon<PromotionReport>(ctx, 'GET', '/promotion'),
-    stepsOf: ({ begun }) => ({ steps: begun?.steps ?? [], elapsedMs: begun?.elapsedMs ?? 0 }),
-    stepText: promotionStepText,
-    isOver: ({ begun }) => begun?.result !== undefined,
-  });
 
 const endOf = ({ begun, epoch, to, reasons }: PromotionReport): Ending => {
   switch (begun?.result) {
@@ -89,13 +71,18 @@ export const command: Command = {
       );
     timeoutOf(ctx);
     const dry = optionFlag(ctx.options, 'dry-run');
-    const planned = await ask(ctx, optionFlag(ctx.options, 'yes') && !dry);
+    const path = withQuery('/promotion', {
+      to: ctx.options['to'],
+      'give-up': ctx.options['give-up-transactions'],
+      go: optionFlag(ctx.options, 'yes') && !dry,
+    });
+    const planned = await needDaemon<PromotionReport>(ctx, 'POST', path, { deadlineMs: planMs });
     if (planned.begun === undefined) {
       emit(ctx, planned, () => promotionText(planned));
       return planExit(ctx, planned.decision, dry);
     }
     ctx.stderr.write(`${promotionText(planned)}\n`);
-    const report = await watchPromotion(ctx, planned);
+    const report = await watchBegun(ctx, '/promotion', planned, { stepText: promotionStepText });
     const { exit, text } = endOf(report);
     emit(ctx, report, () => text);
     return exit;

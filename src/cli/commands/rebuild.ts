@@ -11,27 +11,17 @@ import {
 } from '../../status/reports/rebuild.ts';
 import { type Command, type CommandContext, emit, flag, optionFlag } from '../command.ts';
 import { withYes } from '../reach.ts';
-import { needDaemon } from './daemon-client.ts';
+import { needDaemon, withQuery } from './daemon-client.ts';
 import { naming } from './naming.ts';
-import { dryRunOption, type Ending, planExit, timeoutOf, timeoutOption, watch } from './watch.ts';
+import { dryRunOption, type Ending, planExit, timeoutOf, timeoutOption, watchBegun } from './watch.ts';
 
 /** Timeout, ms. The plan takes a whole cycle, and measuring a large data directory takes time too. */
 const planMs = 90_000;
 
-const ask = async (ctx: CommandContext, path: string, go: boolean): Promise<RebuildReport> => {
-  const flags = ['discard', 'anyway', 'copy'].filter((name) => optionFlag(ctx.options, name));
-  const query = new URLSearchParams([...flags, ...(go ? ['go'] : [])].map((name) => [name, 'yes']));
-  return needDaemon<RebuildReport>(ctx, 'POST', `${path}?${query}`, { deadlineMs: planMs });
+const ask = (ctx: CommandContext, path: string, go: boolean): Promise<RebuildReport> => {
+  const { discard, anyway, copy } = ctx.options;
+  return needDaemon(ctx, 'POST', withQuery(path, { discard, anyway, copy, go }), { deadlineMs: planMs });
 };
-
-const watchRebuild = (ctx: CommandContext, first: RebuildReport): Promise<RebuildReport> =>
-  watch(ctx, first, {
-    poll: () => needDaemon<RebuildReport>(ctx, 'GET', '/rebuild'),
-    stepsOf: ({ begun }) => ({ steps: begun?.steps ?? [], elapsedMs: begun?.elapsedMs ?? 0 }),
-    stepText: rebuildStepText,
-    isOver: ({ begun }) => begun?.result !== undefined,
-    waitsOf: ({ begun }) => (begun?.waiting === undefined ? [] : [waitingText(begun.waiting)]),
-  });
 
 const endOf = ({ begun, reasons, kept }: RebuildReport): Ending => {
   if (begun?.result === 'done') {
@@ -106,7 +96,10 @@ export const command: Command = {
       return dry ? 'ok' : 'tempfail';
     }
     ctx.stderr.write(`${rebuildText(planned)}\n`);
-    const report = await watchRebuild(ctx, planned);
+    const report = await watchBegun(ctx, '/rebuild', planned, {
+      stepText: rebuildStepText,
+      waitsOf: ({ begun }) => (begun?.waiting === undefined ? [] : [waitingText(begun.waiting)]),
+    });
     const { exit, text } = endOf(report);
     emit(ctx, report, () => text);
     return exit;

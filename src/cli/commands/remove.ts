@@ -13,7 +13,7 @@ import {
   repeated,
 } from '../command.ts';
 import { withYes } from '../reach.ts';
-import { askDaemon, refusalOf } from './daemon-client.ts';
+import { askIfRunning } from './daemon-client.ts';
 
 /** A large directory takes long to remove, ms. */
 const answerMs = 60 * 60_000;
@@ -40,14 +40,10 @@ const withoutDaemon = async (ctx: CommandContext, request: RemovalRequest): Prom
     import('../../daemon/wiring/open.ts'),
     import('../wiring/remove.ts'),
   ]);
-  const lock = lockAgent(ctx.paths, 'agent remove');
-  try {
-    const { adapters, state, agent } = await openAgent({ ...ctx, acts: true });
-    const { config } = await agent.assembly(ctx.signal);
-    return await removeService(request, { adapters, state, paths: ctx.paths, config }, ctx.signal);
-  } finally {
-    lock.release();
-  }
+  using _lock = lockAgent(ctx.paths, 'agent remove');
+  const { adapters, state, agent } = await openAgent({ ...ctx, acts: true });
+  const { config } = await agent.assembly(ctx.signal);
+  return await removeService(request, { adapters, state, paths: ctx.paths, config }, ctx.signal);
 };
 
 export const command: Command = {
@@ -75,9 +71,9 @@ export const command: Command = {
   run: async (ctx) => {
     const request = removalRequestOf(ctx);
     const asked = { body: request, deadlineMs: answerMs };
-    const answer = await askDaemon(ctx, 'POST', '/remove', asked);
-    if (answer !== undefined && answer.status !== 200) throw refusalOf(answer);
-    const report = answer === undefined ? await withoutDaemon(ctx, request) : (answer.body as RemovalReport);
+    const report =
+      (await askIfRunning<RemovalReport>(ctx, 'POST', '/remove', asked)) ??
+      (await withoutDaemon(ctx, request));
     emit(ctx, report, () => removalText(report));
     if (report.done) return 'ok';
     ctx.stderr.write(`nothing was done; to do it: ${removalCommand(request, report)}\n`);

@@ -9,7 +9,7 @@ import type { ServiceReport } from '../../status/reports/service.ts';
 import { readOwnReport } from '../../up/home.ts';
 import { requestRestart } from '../../up/restart-request.ts';
 import { type Command, type CommandContext, emit, flag, optionFlag, optionMs, valued } from '../command.ts';
-import { needDaemon, socketOf } from './daemon-client.ts';
+import { needDaemon, socketOf, withQuery } from './daemon-client.ts';
 import { patienceOf } from './patience.ts';
 import { askService } from './service-status.ts';
 import { askUp, homeOf, homeOption } from './up-status.ts';
@@ -23,12 +23,9 @@ const deadlineMs = 120_000;
 /** Returns the service as it was before. */
 const request = async (ctx: CommandContext, name: string, cancels: boolean): Promise<ServiceReport> => {
   if ((await askUp(ctx, existsSync(socketOf(ctx.paths)))) === undefined)
-    return needDaemon(
-      ctx,
-      'POST',
-      `${cancels ? '/cancel-restart' : '/restart'}?${new URLSearchParams({ name })}`,
-      { deadlineMs },
-    );
+    return needDaemon(ctx, 'POST', withQuery(cancels ? '/cancel-restart' : '/restart', { name }), {
+      deadlineMs,
+    });
   if (cancels)
     throw new UsageError(
       'restart: agent up has no turns to wait for, so there is nothing to cancel',

@@ -6,7 +6,7 @@ import type { ClusterPauseReport } from '../../status/reports/cluster-pause.ts';
 import type { PeersReport } from '../../status/reports/peers.ts';
 import { type Command, type CommandContext, emit, flag, optionFlag } from '../command.ts';
 import { callerOf } from '../record.ts';
-import { askDaemon, needDaemon } from './daemon-client.ts';
+import { askDaemon, needDaemon, withQuery } from './daemon-client.ts';
 import { clusterMs } from './pause.ts';
 
 const resumeCluster = async (ctx: CommandContext): Promise<Exit> => {
@@ -55,10 +55,7 @@ export const command: Command = {
       if (retry) throw new UsageError('resume: --cluster and --retry cannot be combined', 'resume');
       return resumeCluster(ctx);
     }
-    const path = retry
-      ? `/retry${stage === undefined ? '' : `?stage=${encodeURIComponent(stage)}`}`
-      : '/resume';
-    await needDaemon(ctx, 'POST', path);
+    await needDaemon(ctx, 'POST', retry ? withQuery('/retry', { stage }) : '/resume');
     if (retry) {
       const text = `will be tried again now${stage === undefined ? '' : `: ${stage}`}`;
       emit(ctx, { schema: 'hostkeel/retry/1', stage }, () => text);

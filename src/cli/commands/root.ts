@@ -3,17 +3,9 @@
 import type { Exit } from '../../model/errors.ts';
 import { namedImageTags } from '../../model/image-tags.ts';
 import { endsByItself, type RootReport } from '../../model/root-replacement.ts';
-import {
-  type Command,
-  type CommandContext,
-  emit,
-  flag,
-  optionFlag,
-  optionList,
-  repeated,
-} from '../command.ts';
+import { type Command, type CommandContext, emit, flag, repeated } from '../command.ts';
 import { bugReporter } from '../failure.ts';
-import { needDaemon } from './daemon-client.ts';
+import { needDaemon, withQuery } from './daemon-client.ts';
 import { version } from './version.ts';
 
 /** More than the daemon takes to leave the in-sync set and to run a cycle, ms. */
@@ -66,14 +58,12 @@ export const command: Command = {
   reach: ({ args }) => ({ effect: args[0] === 'check' ? 'looks' : 'changes', on: 'host' }),
   run: async (ctx) => {
     const [action = ''] = ctx.args;
-    const query = new URLSearchParams([
-      ...optionList(ctx.options, 'discard').map((name): [string, string] => ['discard', name]),
-      ...['new-configuration', 'downtime', 'degraded', 'force']
-        .filter((name) => optionFlag(ctx.options, name))
-        .map((name): [string, string] => [name, 'yes']),
-    ]);
+    const { discard, 'new-configuration': anew, downtime, degraded, force } = ctx.options;
+    const query = { discard, 'new-configuration': anew, downtime, degraded, force };
     const method = action === 'check' ? 'GET' : 'POST';
-    const report = await needDaemon<RootReport>(ctx, method, `/root/${action}?${query}`, { deadlineMs });
+    const report = await needDaemon<RootReport>(ctx, method, withQuery(`/root/${action}`, query), {
+      deadlineMs,
+    });
     const tags = action === 'check' ? await tagsOf(ctx) : undefined;
     emit(ctx, { ...report, tags }, () => textOf(action, report));
     return exitOf(report);

@@ -53,95 +53,88 @@ const restBeforeEnd = async ({ env, paths, signal }: CommandContext): Promise<vo
 };
 
 const act = async (ctx: CommandContext, log: Log): Promise<void> => {
-  const lock = lockAgent(ctx.paths, 'agent run');
-  try {
-    const onBug = (err: unknown) => log.error({ err }, 'a stage failed because of a bug in the agent');
-    const onLogged = (because: string) => log.warn({}, because);
-    const repairs = new EventEmitter();
-    const onRepaired = (summary: string) => repairs.emit('repair', summary);
-    await prepareStored(ctx);
-    const opened = await openAgent({ ...ctx, onBug, onLogged, onRepaired, isDaemon: true });
-    const { adapters, state, agent, own, proofs, journal } = opened;
-    const swept = await adapters.files.sweep();
-    if (swept.length > 0) log.warn({ swept }, 'removed what interrupted writes left behind');
-    void writableByOthers(opened.sources).then((warnings) => {
-      for (const { found, remedy } of warnings) log.warn({ remedy }, found);
-    });
-    const notify = notifier(ctx.env['NOTIFY_SOCKET']);
-    // systemd turns its watchdog off when it begins to stop the unit, until it is fed again.
-    if (watchdogOf(ctx.env) > 0) ctx.signal.addEventListener('abort', () => notify(['WATCHDOG=1']));
-    await runDaemon(
-      {
-        clock: adapters.clock,
-        log,
-        notify,
-        paths: ctx.paths,
-        watchdogMs: watchdogOf(ctx.env),
-        version: programVersion,
-        agent,
-        assemble: (signal) => agent.assembly(signal),
-        state,
-        savedState: opened.savedState,
-        own,
-        service: adapters,
-        poolers: opened.poolers,
-        roles: () => agent.assembled && writingOf(agent.assembled),
-        departs: async (limits) => agent.assembled?.ports.cloud.departs(limits) ?? false,
-        notice: async (limits) => agent.assembled?.ports.cloud.notice(limits),
-        launchImages: async (identity, limits) =>
-          agent.assembled?.ports.cloud.launchImages(identity, limits) ?? [{}],
-        keyOf: peerKeyOf,
-        proofs,
-        news: opened.news,
-        roleLoop: opened.roleLoop,
-        missingCloser: fenceUnitCheck(adapters.units, adapters.clock, ctx.env),
-        peers: (config) => createPeers(config, adapters),
-        guard: guardOf(opened, log, { runtime: ctx.paths.runtime, environment: ctx.env }),
-        activity: linuxDiskActivity(),
-        journal,
-        repairs,
-        measure: (directory) => measure(directory, ctx.signal),
-        putMetrics: async (datapoints, limits) => {
-          const { putMetrics } = await import('../../providers/metrics/cloudwatch.ts');
-          const region = agent.assembled?.identity.region;
-          return putMetrics({ ...adapters, env: ctx.env, region }, datapoints, limits);
-        },
-        serveCredentials: (signal) =>
-          serveRepositoryEndpoint(
-            {
-              ...adapters,
-              log,
-              repositories: () =>
-                agent.assembled?.services.flatMap(({ repository }) => repository ?? []) ?? [],
-              credentialsFor: async (repositories) => {
-                const { repositoryCredentials } = await import(
-                  '../../providers/aws/repository-credentials.ts'
-                );
-                const deps = { ...adapters, env: ctx.env, region: agent.assembled?.identity.region };
-                return repositoryCredentials(deps, repositories, { signal, deadlineMs: 15_000 });
-              },
-            },
-            signal,
-          ),
-        remove: async (request) => {
-          const { removeService } = await import('../wiring/remove.ts');
-          const { config } = await agent.assembly(ctx.signal);
-          return removeService(request, { adapters, state, paths: ctx.paths, config }, ctx.signal);
-        },
-        volumes: volumeWatchOf(opened, log),
-        stored: () => openStored(ctx, () => agent.loaded.config, adapters),
-        sentence: cycleSentence,
-        ended: ({ facts }) => keepVeto(adapters, facts),
-        onHangup: (reload) => {
-          process.on('SIGHUP', reload);
-          return () => process.off('SIGHUP', reload);
-        },
+  using _lock = lockAgent(ctx.paths, 'agent run');
+  const onBug = (err: unknown) => log.error({ err }, 'a stage failed because of a bug in the agent');
+  const onLogged = (because: string) => log.warn({}, because);
+  const repairs = new EventEmitter();
+  const onRepaired = (summary: string) => repairs.emit('repair', summary);
+  await prepareStored(ctx);
+  const opened = await openAgent({ ...ctx, onBug, onLogged, onRepaired, isDaemon: true });
+  const { adapters, state, agent, own, proofs, journal } = opened;
+  const swept = await adapters.files.sweep();
+  if (swept.length > 0) log.warn({ swept }, 'removed what interrupted writes left behind');
+  void writableByOthers(opened.sources).then((warnings) => {
+    for (const { found, remedy } of warnings) log.warn({ remedy }, found);
+  });
+  const notify = notifier(ctx.env['NOTIFY_SOCKET']);
+  // systemd turns its watchdog off when it begins to stop the unit, until it is fed again.
+  if (watchdogOf(ctx.env) > 0) ctx.signal.addEventListener('abort', () => notify(['WATCHDOG=1']));
+  await runDaemon(
+    {
+      clock: adapters.clock,
+      log,
+      notify,
+      paths: ctx.paths,
+      watchdogMs: watchdogOf(ctx.env),
+      version: programVersion,
+      agent,
+      assemble: (signal) => agent.assembly(signal),
+      state,
+      savedState: opened.savedState,
+      own,
+      service: adapters,
+      poolers: opened.poolers,
+      roles: () => agent.assembled && writingOf(agent.assembled),
+      departs: async (limits) => agent.assembled?.ports.cloud.departs(limits) ?? false,
+      notice: async (limits) => agent.assembled?.ports.cloud.notice(limits),
+      launchImages: async (identity, limits) =>
+        agent.assembled?.ports.cloud.launchImages(identity, limits) ?? [{}],
+      keyOf: peerKeyOf,
+      proofs,
+      news: opened.news,
+      roleLoop: opened.roleLoop,
+      missingCloser: fenceUnitCheck(adapters.units, adapters.clock, ctx.env),
+      peers: (config) => createPeers(config, adapters),
+      guard: guardOf(opened, log, { runtime: ctx.paths.runtime, environment: ctx.env }),
+      activity: linuxDiskActivity(),
+      journal,
+      repairs,
+      measure: (directory) => measure(directory, ctx.signal),
+      putMetrics: async (datapoints, limits) => {
+        const { putMetrics } = await import('../../providers/metrics/cloudwatch.ts');
+        const region = agent.assembled?.identity.region;
+        return putMetrics({ ...adapters, env: ctx.env, region }, datapoints, limits);
       },
-      afterRenewal(ctx.signal, restartOf(opened, log, ctx.paths.runtime)),
-    );
-  } finally {
-    lock.release();
-  }
+      serveCredentials: (signal) =>
+        serveRepositoryEndpoint(
+          {
+            ...adapters,
+            log,
+            repositories: () => agent.assembled?.services.flatMap(({ repository }) => repository ?? []) ?? [],
+            credentialsFor: async (repositories) => {
+              const { repositoryCredentials } = await import('../../providers/aws/repository-credentials.ts');
+              const deps = { ...adapters, env: ctx.env, region: agent.assembled?.identity.region };
+              return repositoryCredentials(deps, repositories, { signal, deadlineMs: 15_000 });
+            },
+          },
+          signal,
+        ),
+      remove: async (request) => {
+        const { removeService } = await import('../wiring/remove.ts');
+        const { config } = await agent.assembly(ctx.signal);
+        return removeService(request, { adapters, state, paths: ctx.paths, config }, ctx.signal);
+      },
+      volumes: volumeWatchOf(opened, log),
+      stored: () => openStored(ctx, () => agent.loaded.config, adapters),
+      sentence: cycleSentence,
+      ended: ({ facts }) => keepVeto(adapters, facts),
+      onHangup: (reload) => {
+        process.on('SIGHUP', reload);
+        return () => process.off('SIGHUP', reload);
+      },
+    },
+    afterRenewal(ctx.signal, restartOf(opened, log, ctx.paths.runtime)),
+  );
 };
 
 export const command: Command = {

@@ -1,4 +1,5 @@
 /** `agent sql --list-users`: the declared users of this host's database, and what their clients need to reach it. */
+
 import { serviceNamed } from '../../config/service-name.ts';
 import { columns } from '../../lib/columns.ts';
 import { hasPeers } from '../../model/config.ts';
@@ -7,6 +8,7 @@ import type { OverviewMember } from '../../model/overview.ts';
 import type { SqlUsersReport } from '../../model/sql-access.ts';
 import { type CommandContext, emit } from '../command.ts';
 import { askOverview } from './daemon-client.ts';
+import { onlyDatabase } from './database.ts';
 
 const needPrimary = (members: readonly OverviewMember[]): void => {
   const primary = members.find((one) => one.primary);
@@ -44,28 +46,16 @@ export const listUsers = async (ctx: CommandContext): Promise<Exit> => {
   const [name] = ctx.args;
   const asked = name === undefined ? services : [serviceNamed(name, services, ', or none')];
   const answers = await Promise.all(
-    asked.map((service) => service.sqlAccess?.({ identity, secrets }, ports.service, call)),
+    asked.map(
+      async (one) => [one.name, await one.sqlAccess?.({ identity, secrets }, ports.service, call)] as const,
+    ),
   );
-  const databases = asked.filter((_, at) => answers[at]).map((service) => service.name);
-  const access = answers.find((one) => one !== undefined);
-  if (access === undefined)
-    throw new OperatorError(
-      'unavailable',
-      `${name ?? 'this host'} has no MySQL, MariaDB or PostgreSQL server that is set up`,
-      'agent status',
-    );
-  if (databases.length > 1)
-    throw new OperatorError(
-      'usage',
-      `this host has several databases: ${databases.join(', ')}`,
-      `name one: agent sql ${databases[0]}`,
-    );
   const report: SqlUsersReport = {
     schema: 'hostkeel/sql-users/1',
     instance: identity.instance,
     host: members.find(({ self }) => self)?.name ?? identity.hostname,
     secret: config.secrets,
-    ...access,
+    ...onlyDatabase('sql', name, answers),
   };
   emit(ctx, report, () => textOf(report));
   return 'ok';

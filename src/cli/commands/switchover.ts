@@ -2,26 +2,16 @@
 
 import { type SwitchoverReport, stepText, switchoverText } from '../../failover/switchover/report.ts';
 import { OperatorError } from '../../model/errors.ts';
-import { type Command, type CommandContext, emit, flag, optionFlag, optionText, valued } from '../command.ts';
+import { type Command, type CommandContext, emit, flag, optionFlag, valued } from '../command.ts';
 import { withYes } from '../reach.ts';
-import { needDaemon } from './daemon-client.ts';
+import { needDaemon, withQuery } from './daemon-client.ts';
 import { naming } from './naming.ts';
-import { dryRunOption, type Ending, planExit, timeoutOf, timeoutOption, watch } from './watch.ts';
+import { dryRunOption, type Ending, planExit, timeoutOf, timeoutOption, watchBegun } from './watch.ts';
 
 /** How long to watch the remaining steps once the primary has moved, ms. */
 const restMs = 30_000;
 /** Timeout, ms. The plan takes a whole cycle. */
 const planMs = 60_000;
-
-const ask = async (ctx: CommandContext, go: boolean): Promise<SwitchoverReport> => {
-  const to = optionText(ctx.options, 'to');
-  const query = new URLSearchParams({
-    ...(to === undefined ? {} : { to }),
-    ...(go ? { go: 'yes' } : {}),
-    ...(optionFlag(ctx.options, 'force') ? { force: 'yes' } : {}),
-  });
-  return needDaemon<SwitchoverReport>(ctx, 'POST', `/switchover?${query}`, { deadlineMs: planMs });
-};
 
 const isOver = ({ begun }: SwitchoverReport, watchedMs: number): boolean => {
   const { result, steps = [] } = begun ?? {};
@@ -32,9 +22,7 @@ const isOver = ({ begun }: SwitchoverReport, watchedMs: number): boolean => {
 
 const watchSwitchover = (ctx: CommandContext, first: SwitchoverReport): Promise<SwitchoverReport> => {
   let doneAt: number | undefined;
-  return watch(ctx, first, {
-    poll: () => needDaemon<SwitchoverReport>(ctx, 'GET', '/switchover'),
-    stepsOf: ({ begun }) => ({ steps: begun?.steps ?? [], elapsedMs: begun?.elapsedMs ?? 0 }),
+  return watchBegun(ctx, '/switchover', first, {
     stepText,
     isOver: (report) => {
       if (report.begun?.result === 'done') doneAt ??= Date.now();
@@ -95,7 +83,8 @@ export const command: Command = {
     timeoutOf(ctx);
     const dry = optionFlag(ctx.options, 'dry-run');
     const go = optionFlag(ctx.options, 'yes') && !dry;
-    const planned = await ask(ctx, go);
+    const path = withQuery('/switchover', { to: ctx.options['to'], go, force: ctx.options['force'] });
+    const planned = await needDaemon<SwitchoverReport>(ctx, 'POST', path, { deadlineMs: planMs });
     if (planned.begun === undefined) {
       emit(ctx, planned, () => switchoverText(planned));
       return planExit(ctx, planned.decision, dry);

@@ -17,7 +17,7 @@ import {
   valued,
 } from '../command.ts';
 import { withYes } from '../reach.ts';
-import { needDaemon } from './daemon-client.ts';
+import { needDaemon, withQuery } from './daemon-client.ts';
 import { refuseOnPostgresql } from './mysql-only.ts';
 import { naming } from './naming.ts';
 
@@ -110,13 +110,8 @@ const run = async (ctx: CommandContext): Promise<Exit> => {
   const go = optionFlag(ctx.options, 'yes');
   const { upgradeText } = await reports();
   const { goal, to, backups } = await requestOf(ctx);
-  const query = new URLSearchParams({
-    goal,
-    ...(to && { to }),
-    ...(backups && { backups: 'yes' }),
-    ...(go && { go: 'yes' }),
-  });
-  const asked = await needDaemon<UpgradeReport>(ctx, 'POST', `/upgrade?${query}`, { deadlineMs });
+  const path = withQuery('/upgrade', { goal, to: to || undefined, backups, go });
+  const asked = await needDaemon<UpgradeReport>(ctx, 'POST', path, { deadlineMs });
   const { plan, ...first } = asked;
   if (!go || first.state !== 'running') {
     const isCurrent = plan === undefined && to !== undefined;

@@ -3,6 +3,7 @@
 import { again, poll } from '../../lib/poll.ts';
 import type { Exit } from '../../model/errors.ts';
 import { type CommandContext, flag, needsYes, type OptionSpec, optionMs, valued } from '../command.ts';
+import { needDaemon } from './daemon-client.ts';
 import { patienceOf } from './patience.ts';
 
 /** Without `--timeout`, the watch ends after this long without progress, ms. */
@@ -79,3 +80,25 @@ export const watch = async <Report, Step>(
   });
   return report;
 };
+
+interface Begun<Step> {
+  readonly begun?: {
+    readonly steps: readonly Step[];
+    readonly elapsedMs: number;
+    readonly result?: string | undefined;
+  };
+}
+
+/** Watches an operation whose progress the daemon reports at `path`. By default, it is over once it has a result. */
+export const watchBegun = <Report extends Begun<Step>, Step>(
+  ctx: CommandContext,
+  path: string,
+  first: Report,
+  how: Pick<Watched<Report, Step>, 'stepText'> & Partial<Watched<Report, Step>>,
+): Promise<Report> =>
+  watch(ctx, first, {
+    poll: () => needDaemon<Report>(ctx, 'GET', path),
+    stepsOf: ({ begun }) => begun ?? { steps: [], elapsedMs: 0 },
+    isOver: ({ begun }) => begun?.result !== undefined,
+    ...how,
+  });

@@ -6,7 +6,7 @@ import { loadDocuments, sourceOfVersion } from '../../config/load.ts';
 import { valueAt } from '../../config/path.ts';
 import { diskSource, readOne, type SourceFile } from '../../config/source.ts';
 import { shellWord } from '../../lib/shell.ts';
-import { type Exit, OperatorError, ProviderError } from '../../model/errors.ts';
+import { type Exit, hasFault, OperatorError } from '../../model/errors.ts';
 import type { ConfigVersion } from '../../model/stored-config.ts';
 import { UsageError } from '../../model/usage-error.ts';
 import { createConfigStore } from '../../providers/config-store/index.ts';
@@ -45,7 +45,7 @@ const cameBetween = (address: string): OperatorError =>
 
 /** The usual remedy names the hosts' policy. */
 const asCaller = (error: unknown): never => {
-  if (!(error instanceof ProviderError) || error.fault !== 'denied') throw error;
+  if (!hasFault(error, 'denied')) throw error;
   const remedy =
     "use credentials with the policy of agent iam-policy --config-apply; never give it to a host's role";
   throw new OperatorError('noperm', error.message, remedy);

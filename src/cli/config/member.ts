@@ -60,9 +60,8 @@ const valuesOf = (version: ConfigVersion): ByName =>
 
 export const readHistory = async (ctx: CommandContext): Promise<ConfigHistory> => {
   const { store, trials, address } = await needStored(ctx);
-  const all: ConfigVersion[] = [];
+  const all = await Array.fromAsync(store.history());
   const versions: HistoryEntry[] = [];
-  for await (const version of store.history()) all.push(version);
   for (const [n, version] of all.entries()) {
     const { id, at, by } = version;
     const before = all[n + 1];

@@ -6,7 +6,7 @@ import type { Units } from '../../host/units/port.ts';
 import { messageOf } from '../../lib/message.ts';
 import type { CallContext } from '../../model/call.ts';
 import type { AgentConfig, Paths } from '../../model/config.ts';
-import { ProviderError } from '../../model/errors.ts';
+import { hasFault } from '../../model/errors.ts';
 import type { Identity, MemberList } from '../../model/membership.ts';
 import { keepOne, withDoubts } from '../../model/secret.ts';
 import type { UnitState } from '../../model/units.ts';
@@ -54,7 +54,7 @@ const tryStore = async (store: RoleStore, incarnation: string, signal: AbortSign
   try {
     await store.tryShortReading?.(ctx(signal));
   } catch (error) {
-    if (!(error instanceof ProviderError) || error.fault !== 'denied') throw error;
+    if (!hasFault(error, 'denied')) throw error;
     return { outcome: 'warn', found: `${found}, which are read whole each time`, remedy: error.remedy };
   }
   return store.lags && entries.length >= manyParameters

@@ -5,7 +5,7 @@ import { codeOf } from '../../host/files/errors.ts';
 import { createHttp } from '../../host/http/node.ts';
 import { systemProcesses } from '../../host/processes/system.ts';
 import { isFields, parseJson } from '../../lib/json.ts';
-import { OperatorError, ProviderError } from '../../model/errors.ts';
+import { hasFault, OperatorError, ProviderError } from '../../model/errors.ts';
 import { docPage } from '../../model/remedies.ts';
 import { createAws } from '../../providers/aws/client.ts';
 import { awsEditor, fileEditor, type SecretEditor } from '../../providers/secrets/editors.ts';
@@ -108,7 +108,7 @@ export const editorOf = async (
       createAws(env).source(region, () => limits),
     ),
     (error) => {
-      if (!(error instanceof ProviderError) || error.fault !== 'denied') throw error;
+      if (!hasFault(error, 'denied')) throw error;
       const remedy = `hosts may not write the secret: use an operator's credentials with the policy of agent iam-policy --keys, and --group or --via (${docPage('keys')})`;
       throw new ProviderError(error.fault, error.message, remedy);
     },

@@ -23,9 +23,7 @@ export const bundleOf = (text: Secret, key: string): SecretBundle =>
 
 /** Keeps the digits of other tools' numbers, which may not fit a double. */
 const verbatim = (_key: string, value: unknown, context?: { readonly source?: string }): unknown =>
-  typeof value === 'number' && 'rawJSON' in JSON && typeof JSON.rawJSON === 'function' && context?.source
-    ? JSON.rawJSON(context.source)
-    : value;
+  typeof value === 'number' && context?.source ? JSON.rawJSON(context.source) : value;
 
 const without = (entries: Entries, keys: readonly string[]): Entries =>
   Object.fromEntries(Object.entries(entries).filter(([key]) => !keys.includes(key)));

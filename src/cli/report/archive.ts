@@ -1,5 +1,5 @@
 /** Packs the parts of a report as JSON files into a .tar.gz. */
-import { mkdir, mkdtemp, open, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtempDisposable, open, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { systemProcesses } from '../../host/processes/system.ts';
@@ -7,15 +7,11 @@ import type { Fields } from '../../lib/json.ts';
 
 /** Replaces no file, and does not write through a link in its place. */
 const create = async (file: string, content: Buffer): Promise<void> => {
-  const handle = await open(file, 'wx', 0o600);
-  try {
-    await handle.writeFile(content);
-  } catch (error) {
+  await using handle = await open(file, 'wx', 0o600);
+  await handle.writeFile(content).catch(async (error: unknown) => {
     await rm(file);
     throw error;
-  } finally {
-    await handle.close();
-  }
+  });
 };
 
 export const writeArchive = async (
@@ -25,27 +21,24 @@ export const writeArchive = async (
   signal: AbortSignal,
 ): Promise<void> => {
   // In memory, because a full disk may be what is reported.
-  const scratch = await mkdtemp('/dev/shm/hostkeel-report-').catch(() =>
-    mkdtemp(join(tmpdir(), 'hostkeel-report-')),
+  await using directory = await mkdtempDisposable('/dev/shm/hostkeel-report-').catch(() =>
+    mkdtempDisposable(join(tmpdir(), 'hostkeel-report-')),
   );
-  try {
-    await mkdir(join(scratch, folder));
-    for (const [name, part] of Object.entries(parts))
-      await writeFile(join(scratch, folder, `${name}.json`), `${JSON.stringify(part, null, 2)}\n`);
-    const packed = join(scratch, 'packed');
-    const argv = [
-      'tar',
-      '--create',
-      '--gzip',
-      '--numeric-owner',
-      `--file=${packed}`,
-      `--directory=${scratch}`,
-      folder,
-    ];
-    const { code, stderr } = await systemProcesses().run(argv, {}, { signal, deadlineMs: 30_000 });
-    if (code !== 0) throw new Error(`tar failed: ${stderr.trim()}`);
-    await create(file, await readFile(packed));
-  } finally {
-    await rm(scratch, { recursive: true, force: true });
-  }
+  const scratch = directory.path;
+  await mkdir(join(scratch, folder));
+  for (const [name, part] of Object.entries(parts))
+    await writeFile(join(scratch, folder, `${name}.json`), `${JSON.stringify(part, null, 2)}\n`);
+  const packed = join(scratch, 'packed');
+  const argv = [
+    'tar',
+    '--create',
+    '--gzip',
+    '--numeric-owner',
+    `--file=${packed}`,
+    `--directory=${scratch}`,
+    folder,
+  ];
+  const { code, stderr } = await systemProcesses().run(argv, {}, { signal, deadlineMs: 30_000 });
+  if (code !== 0) throw new Error(`tar failed: ${stderr.trim()}`);
+  await create(file, await readFile(packed));
 };

@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Clock } from '../../host/clock/port.ts';
 import { backoffMs } from '../../lib/backoff.ts';
 import { messageOf } from '../../lib/message.ts';
-import { OperatorError, ProviderError } from '../../model/errors.ts';
+import { hasFault, OperatorError } from '../../model/errors.ts';
 import type { Log } from '../../model/log.ts';
 import {
   type Channel,
@@ -268,7 +268,7 @@ export class Notifier {
           `a notification was not delivered: ${messageOf(error)}`,
         );
         // A receiver that refuses one message may take the others.
-        if (!(error instanceof ProviderError && error.fault === 'invalid')) return;
+        if (!hasFault(error, 'invalid')) return;
         refused.add(key);
       }
     }

@@ -1,33 +1,29 @@
 /** Connects the notifier to the running agent, its disk and the receivers. */
+
 import { readFile } from 'node:fs/promises';
 import { clusterStatuses } from '../../cluster/record/epochs.ts';
 import type { Snapshot, StatusBoard } from '../../engine/cycle/snapshot.ts';
-import type { Clock } from '../../host/clock/port.ts';
 import { saveInBackground } from '../../host/files/background.ts';
 import type { Http } from '../../host/http/port.ts';
 import { parseJson } from '../../lib/json.ts';
-import type { AgentConfig, Paths } from '../../model/config.ts';
+import type { Paths } from '../../model/config.ts';
 import type { Facts } from '../../model/facts.ts';
-import type { Log } from '../../model/log.ts';
 import type { Overview } from '../../model/overview.ts';
 import type { PeerAnswer } from '../../model/peer.ts';
 import { lastKnown } from '../../model/reading.ts';
 import { createAws } from '../../providers/aws/client.ts';
 import { publish } from '../../providers/notify/sns.ts';
 import { post, webhookUrl } from '../../providers/notify/webhook.ts';
-import type { Peers } from '../../providers/peers/port.ts';
 import type { RunningAgent } from '../agent.ts';
+import { askPeers, type Parts } from '../parts.ts';
 import { Notifier, type NotifierDeps } from './notifier.ts';
 
-export interface AlertsDeps {
-  readonly clock: Clock;
-  readonly log: Log;
+export interface AlertsDeps extends Parts<'clock' | 'log' | 'peers'> {
   readonly paths: Pick<Paths, 'state'>;
   readonly agent: Pick<RunningAgent, 'config' | 'facts' | 'status'>;
   readonly board: Pick<StatusBoard, 'latest'>;
   readonly overviews: { cached(): Overview };
   readonly service: { readonly http: Http };
-  readonly peers: (config: AgentConfig) => Peers;
 }
 
 const peersMs = 2_000;
@@ -63,7 +59,7 @@ export const startNotifier = async (deps: AlertsDeps, signal: AbortSignal): Prom
   const aws = createAws();
   const secret = () => agent.facts && lastKnown(agent.facts.secrets)?.value;
   const limits = { signal, deadlineMs: sendMs };
-  const notifier = new Notifier(
+  return new Notifier(
     {
       clock,
       log,
@@ -71,13 +67,11 @@ export const startNotifier = async (deps: AlertsDeps, signal: AbortSignal): Prom
       config: () => agent.config.notify,
       origin: () => ({ cluster: agent.config.cluster.name, sender: agent.status?.instance ?? '' }),
       observe: observer(deps),
-      askPeers: async (wake) => {
-        const others = agent.facts?.peers.map(({ instance, address }) => ({ instance, address })) ?? [];
-        const key = secret();
-        if (key === undefined || others.length === 0) return [];
-        const peers = deps.peers(agent.config);
-        return ofCluster(agent, await peers.ask(others, key, { wake }, { signal, deadlineMs: peersMs }));
-      },
+      askPeers: async (wake) =>
+        ofCluster(
+          agent,
+          (await askPeers(deps, agent.facts, { wake }, { signal, deadlineMs: peersMs })) ?? [],
+        ),
       send: (channel, notification) =>
         channel === 'sns'
           ? publish(aws, agent.config.notify?.sns ?? '', notification, limits)
@@ -90,5 +84,4 @@ export const startNotifier = async (deps: AlertsDeps, signal: AbortSignal): Prom
     },
     parseJson(await readFile(path, 'utf8').catch(() => '')),
   );
-  return notifier;
 };

@@ -1,7 +1,7 @@
 /** Asks the writable primary whether its clients' commits hang. It writes nothing. */
 import type { Clock } from '../../host/clock/port.ts';
 import type { Sql } from '../../host/sql/port.ts';
-import { ProviderError } from '../../model/errors.ts';
+import { hasFault } from '../../model/errors.ts';
 import type { ServerDisk, WaitingCommit } from '../../model/server-disk.ts';
 
 /** With the delays of the polls, a commit that hangs is known before its tenth second; ms. */
@@ -60,7 +60,7 @@ export class CommitWatch {
       this.#take(rows.flatMap((row) => read(row) ?? []).filter(({ seconds }) => seconds >= 1));
     } catch (error) {
       // Commits that hang use up the connections.
-      if (!(error instanceof ProviderError && ['throttled', 'timeout'].includes(error.fault))) this.forget();
+      if (!hasFault(error, 'throttled', 'timeout')) this.forget();
     }
     this.#notBefore = this.#wait === undefined ? asked + calmMs : 0;
   }

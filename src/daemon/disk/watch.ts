@@ -15,28 +15,22 @@ import {
 import { diskReport } from '../../failover/disk/report.ts';
 import { movableEpoch } from '../../failover/members/leaving.ts';
 import type { ServerReport } from '../../failover/role/server-report.ts';
-import type { Wakeups } from '../../host/clock/wakeups.ts';
 import { repeat } from '../../lib/poll.ts';
-import type { AgentConfig } from '../../model/config.ts';
 import type { Facts } from '../../model/facts.ts';
-import type { Log } from '../../model/log.ts';
 import type { PeerAnswer } from '../../model/peer.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { ServiceReports } from '../../model/report.ts';
 import type { ServerDisk } from '../../model/server-disk.ts';
-import type { Peers } from '../../providers/peers/port.ts';
 import type { RunningAgent } from '../agent.ts';
 import type { SwitchoverRequester } from '../operations/switchover-requester.ts';
+import { askPeers, observedDatabase, type Parts } from '../parts.ts';
 import { CommitWatch } from './commits.ts';
 import { DiskSensor, type SensorDeps } from './sensor.ts';
 import { Throughput } from './throughput.ts';
 
-export interface DiskWatchDeps extends SensorDeps {
-  readonly log: Log;
+export interface DiskWatchDeps extends Parts<'log' | 'wakeups' | 'peers'>, SensorDeps {
   readonly agent: Pick<RunningAgent, 'config' | 'facts' | 'status' | 'assembled'>;
   readonly service: Pick<ServicePorts, 'files' | 'processes' | 'sql'>;
-  readonly peers: (config: AgentConfig) => Peers;
-  readonly wakeups: Pick<Wakeups, 'wake'>;
   readonly requester: Pick<SwitchoverRequester, 'request'>;
 }
 
@@ -163,10 +157,8 @@ export class DiskWatch {
   }
 
   #find(): Server | undefined {
-    const { facts, assembled } = this.#deps.agent;
-    const found = assembled?.services.find(
-      ({ guards, name }) => guards && facts?.observed[name] !== undefined,
-    );
+    const { facts } = this.#deps.agent;
+    const found = observedDatabase(this.#deps.agent);
     const disk = facts && found?.serverDisk?.(facts);
     if (facts === undefined || found === undefined || disk === undefined) return undefined;
     const guarded = found.serverToGuard(facts);
@@ -233,11 +225,7 @@ export class DiskWatch {
   }
 
   async #askPeers(facts: Facts, wake: boolean, signal: AbortSignal): Promise<readonly PeerAnswer[]> {
-    const { peers, agent } = this.#deps;
-    const key = lastKnown(facts.secrets)?.value;
-    const others = facts.peers.map(({ instance, address }) => ({ instance, address }));
-    if (key === undefined || others.length === 0) return [];
-    return peers(agent.config).ask(others, key, { wake }, { signal, deadlineMs: peersMs });
+    return (await askPeers(this.#deps, facts, { wake }, { signal, deadlineMs: peersMs })) ?? [];
   }
 
   #logOnce(message: string): void {

@@ -1,32 +1,28 @@
 /** Collects this host's events, saves them and exchanges them with the peers. It runs beside the cycles, and none waits for it. */
+
 import { randomUUID } from 'node:crypto';
 import type { EventEmitter } from 'node:events';
 import { rm } from 'node:fs/promises';
-import type { Clock } from '../../host/clock/port.ts';
 import { eventPlaces, readEvents, readSpool } from '../../host/events/spool.ts';
 import { saveInBackground } from '../../host/files/background.ts';
 import { repeat } from '../../lib/poll.ts';
-import type { AgentConfig, Paths } from '../../model/config.ts';
+import type { Paths } from '../../model/config.ts';
 import type { ClusterEvent, eventKinds, KnownEvents } from '../../model/event.ts';
 import type { Facts } from '../../model/facts.ts';
-import type { Log } from '../../model/log.ts';
 import type { PeerAnswer } from '../../model/peer.ts';
 import { lastKnown } from '../../model/reading.ts';
-import type { Peers } from '../../providers/peers/port.ts';
 import type { Alert } from '../../status/alerts/log.ts';
 import { alertEvents, recordEvents, rejectionEvents } from '../../status/events/derived.ts';
 import { allHostsLost } from '../../status/events/restarts.ts';
 import type { RunningAgent } from '../agent.ts';
 import type { View } from '../http/view-port.ts';
+import { askPeers, type Parts } from '../parts.ts';
 import { EventLog } from './log.ts';
 import { Starts, type StartsDeps } from './starts.ts';
 
-export interface EventsDeps extends StartsDeps {
-  readonly clock: Clock;
-  readonly log: Log;
+export interface EventsDeps extends Parts<'clock' | 'log' | 'peers'>, StartsDeps {
   readonly paths: Pick<Paths, 'state' | 'runtime'>;
   readonly agent: Pick<RunningAgent, 'config' | 'facts' | 'status'>;
-  readonly peers: (config: AgentConfig) => Peers;
   readonly alerts: () => readonly Alert[] | undefined;
   /** Emits `repair` with the summary of each one that a cycle has made. */
   readonly repairs?: EventEmitter;
@@ -174,13 +170,10 @@ export class Events {
   /** Returns the peers that sent no events. Those of another incarnation count: the log goes on through a rewind. */
   async #exchange(peers: readonly PeerAnswer[]): Promise<readonly string[]> {
     const { config, facts } = this.#deps.agent;
-    const key = facts && lastKnown(facts.secrets)?.value;
-    if (key === undefined || peers.length === 0) return peers.map(({ instance }) => instance);
     const { news, digest } = this.#log;
-    const others = peers.map(({ instance, address }) => ({ instance, address }));
-    const answers = await this.#deps
-      .peers(config)
-      .ask(others, key, { wake: false, events: digest }, this.#limits);
+    const question = { wake: false, events: digest };
+    const answers = await askPeers(this.#deps, facts && { ...facts, peers }, question, this.#limits);
+    if (answers === undefined) return peers.map(({ instance }) => instance);
     return answers.flatMap(({ instance, status }) => {
       if (status !== undefined) this.#exchanged.set(instance, news);
       return status?.cluster === config.cluster.name && this.#log.take(status.events) ? [] : instance;

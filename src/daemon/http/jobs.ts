@@ -10,7 +10,7 @@ import type { Member } from '../../model/membership.ts';
 import { lastKnown } from '../../model/reading.ts';
 import { noChallenge, randomId, requestHeader, sealedType } from '../../providers/peers/exchange.ts';
 import { limits } from './limits.ts';
-import { type Answer, controlAnswer, type Route, type Routes, withConcurrencyLimit } from './server.ts';
+import { type Answer, controlRoute, type Route, type Routes, withConcurrencyLimit } from './server.ts';
 import type { OwnView } from './view-port.ts';
 
 const requestsAtOnce = 32;
@@ -51,34 +51,32 @@ const refusals: { readonly [status: number]: string } = {
 const unavailable = (because: string): OperatorError =>
   new OperatorError('unavailable', because, 'run it on that host, or with --group');
 
-export const relayRoute =
-  (view: OwnView, http: Http, port: number): Route =>
-  ({ query: asked }) =>
-    controlAnswer(async () => {
-      const key = view.peerKey();
-      const to = asked.get('to') ?? '';
-      const address = membersOf(view).find(({ id }) => id === to)?.address;
-      if (key === undefined || address === undefined)
-        throw unavailable("this host's agent does not know the peer key or that address yet");
-      // Without a `nonce`, the request is worth nothing at `/peer`.
-      const query = new URLSearchParams({ job: asked.get('message') ?? '' });
-      const request = { query, asker: randomId(), challenge: noChallenge, to };
-      const shownAs = `http://${address}:${port}/job`;
-      const { status, body } = await http
-        .request(
-          {
-            method: 'GET',
-            url: `${shownAs}?${query}`,
-            shownAs,
-            headers: { [requestHeader]: key.signRequest(request) },
-            maxBytes: 65_536,
-          },
-          { signal: new AbortController().signal, deadlineMs: limits.answerMs },
-        )
-        .catch((error: unknown) =>
-          Promise.reject(error instanceof OperatorError ? unavailable(error.message) : error),
-        );
-      const message = status === 200 ? key.openAnswer(body, request) : undefined;
-      if (message === undefined) throw unavailable(refusals[status] ?? `its agent answered ${status}`);
-      return { message };
-    });
+export const relayRoute = (view: OwnView, http: Http, port: number): Route =>
+  controlRoute(async (asked) => {
+    const key = view.peerKey();
+    const to = asked.get('to') ?? '';
+    const address = membersOf(view).find(({ id }) => id === to)?.address;
+    if (key === undefined || address === undefined)
+      throw unavailable("this host's agent does not know the peer key or that address yet");
+    // Without a `nonce`, the request is worth nothing at `/peer`.
+    const query = new URLSearchParams({ job: asked.get('message') ?? '' });
+    const request = { query, asker: randomId(), challenge: noChallenge, to };
+    const shownAs = `http://${address}:${port}/job`;
+    const { status, body } = await http
+      .request(
+        {
+          method: 'GET',
+          url: `${shownAs}?${query}`,
+          shownAs,
+          headers: { [requestHeader]: key.signRequest(request) },
+          maxBytes: 65_536,
+        },
+        { signal: new AbortController().signal, deadlineMs: limits.answerMs },
+      )
+      .catch((error: unknown) =>
+        Promise.reject(error instanceof OperatorError ? unavailable(error.message) : error),
+      );
+    const message = status === 200 ? key.openAnswer(body, request) : undefined;
+    if (message === undefined) throw unavailable(refusals[status] ?? `its agent answered ${status}`);
+    return { message };
+  });

@@ -8,22 +8,22 @@ import { createHttp } from '../../host/http/node.ts';
 import { spoolOf } from '../../host/jobs/folder.ts';
 import { launchUnit } from '../../host/jobs/start.ts';
 import type { ApiConfig } from '../../model/config.ts';
-import type { InForce } from '../../model/in-force.ts';
-import type { RootReport, RootRequest } from '../../model/root-replacement.ts';
-import type { UpgradeReport, UpgradeRequest } from '../../model/upgrade.ts';
-import type { NotifyReport } from '../../status/alerts/messages.ts';
-import type { ServiceReport } from '../../status/reports/service.ts';
+import type { RootRequest } from '../../model/root-replacement.ts';
+import type { Alerts } from '../alerts/alerts.ts';
+import type { serviceControlOf } from '../operations/service.ts';
+import type { Upgrade } from '../operations/upgrade.ts';
+import type { Reloads } from '../reloads.ts';
+import type { RootReplacement } from '../root/replacement.ts';
 import type { Copies } from './copies.ts';
 import { jobRoutes, relayRoute } from './jobs.ts';
 import { peerRoutes } from './peer-routes.ts';
 import { type Control, controlRoutes, localRoutes } from './routes.ts';
 import {
   close,
-  controlAnswer,
+  controlRoute,
   json,
   listen,
   listenerFor,
-  type RouteRequest,
   type Routes,
   withConcurrencyLimit,
 } from './server.ts';
@@ -50,91 +50,56 @@ export const peerAddress = (
   return { host: own?.address ?? '0.0.0.0', port };
 };
 
-interface ConfigurationControl {
-  inForce(): InForce;
-  /** Rejects with the reason if the files are refused. */
-  reload(): Promise<void>;
-  endBackoff(): Promise<void>;
-}
-
-/** The routes of the root-only socket with which `agent status` compares the configuration on disk, and `agent once` applies it. */
-const configurationRoutes = (control: ConfigurationControl): Routes => ({
-  get: { '/configuration': () => json(200, control.inForce()) },
-  post: {
-    '/reload': () => controlAnswer(() => control.reload()),
-    '/end-backoff': () => controlAnswer(() => control.endBackoff()),
-  },
-});
-
-export interface ServiceControl {
-  report(name: string): Promise<ServiceReport>;
-  /** Requests a restart unless it is refused, and does not wait for it. */
-  restart(name: string): Promise<ServiceReport>;
-  cancelRestart(name: string): Promise<ServiceReport>;
-}
-
-const serviceRoutes = (control: ServiceControl): Routes => {
-  const route =
-    (verb: keyof ServiceControl) =>
-    ({ query }: RouteRequest) =>
-      controlAnswer(() => control[verb](query.get('name') ?? ''));
-  return {
-    get: { '/service': route('report') },
-    post: { '/restart': route('restart'), '/cancel-restart': route('cancelRestart') },
-  };
-};
-
-export interface UpgradeControl {
-  report(): Promise<UpgradeReport>;
-  /** Plans the request. With `go` it also gives the order, and does not wait for it. */
-  ask(request: UpgradeRequest, go: boolean): Promise<UpgradeReport>;
-}
-
-const upgradeRoutes = (control: UpgradeControl): Routes => ({
-  get: { '/upgrade': () => controlAnswer(() => control.report()) },
-  post: {
-    '/upgrade': ({ query }) => {
-      const goal = (['finish', 'rollback'] as const).find((one) => one === query.get('goal')) ?? 'upgrade';
-      const request = { goal, to: query.get('to') ?? undefined, backups: query.has('backups') } as const;
-      return controlAnswer(() => control.ask(request, query.has('go')));
-    },
-  },
-});
-
-export interface RootControl {
-  check(request: RootRequest): Promise<RootReport>;
-  prepare(request: RootRequest): Promise<RootReport>;
-  cancel(): Promise<RootReport>;
-}
-
-const rootRoutes = (control: RootControl): Routes => {
-  const route =
-    (verb: keyof RootControl) =>
-    ({ query }: RouteRequest) =>
-      controlAnswer(() =>
-        control[verb]({
-          discards: query.getAll('discard'),
-          newConfiguration: query.has('new-configuration'),
-          downtime: query.has('downtime'),
-          degraded: query.has('degraded'),
-          forced: query.has('force'),
-        }),
-      );
-  return {
-    get: { '/root/check': route('check') },
-    post: { '/root/prepare': route('prepare'), '/root/cancel': route('cancel') },
-  };
-};
-
 /** `beforeShutdown` and `beforeStop` resolve to the reason why the host's shutdown, or its server's stop, may proceed. */
-type SocketControl = Control & {
-  readonly beforeShutdown?: () => Promise<string>;
-  readonly beforeStop?: () => Promise<string>;
-  readonly configuration?: ConfigurationControl;
-  readonly services?: ServiceControl;
-  readonly alerts?: { report(sendsTest: boolean): Promise<NotifyReport> };
-  readonly upgrade?: UpgradeControl;
-  readonly root?: RootControl;
+export interface SocketControl extends Control {
+  readonly beforeShutdown: () => Promise<string>;
+  readonly beforeStop: () => Promise<string>;
+  readonly configuration: Reloads;
+  readonly services: ReturnType<typeof serviceControlOf>;
+  readonly alerts: Alerts;
+  readonly upgrade: Upgrade;
+  readonly root: RootReplacement;
+}
+
+const rootRequestOf = (query: URLSearchParams): RootRequest => ({
+  discards: query.getAll('discard'),
+  newConfiguration: query.has('new-configuration'),
+  downtime: query.has('downtime'),
+  degraded: query.has('degraded'),
+  forced: query.has('force'),
+});
+
+const socketRoutes = (api: ApiConfig, view: View, control: SocketControl): Routes => {
+  const { configuration, services, alerts, upgrade, root } = control;
+  const { get, post } = controlRoutes(view, control);
+  return {
+    get: {
+      ...get,
+      '/configuration': () => json(200, configuration.inForce()),
+      '/service': controlRoute((query) => services.report(query.get('name') ?? '')),
+      '/notify': controlRoute(() => alerts.report(false)),
+      '/upgrade': controlRoute(() => upgrade.report()),
+      '/root/check': controlRoute((query) => root.check(rootRequestOf(query))),
+    },
+    post: {
+      ...post,
+      '/reload': controlRoute(() => configuration.reload()),
+      '/end-backoff': controlRoute(() => configuration.endBackoff()),
+      '/restart': controlRoute((query) => services.restart(query.get('name') ?? '')),
+      '/cancel-restart': controlRoute((query) => services.cancelRestart(query.get('name') ?? '')),
+      '/notify/test': controlRoute(() => alerts.report(true)),
+      '/upgrade': controlRoute((query) => {
+        const goal = (['finish', 'rollback'] as const).find((one) => one === query.get('goal')) ?? 'upgrade';
+        const request = { goal, to: query.get('to') ?? undefined, backups: query.has('backups') } as const;
+        return upgrade.ask(request, query.has('go'));
+      }),
+      '/root/prepare': controlRoute((query) => root.prepare(rootRequestOf(query))),
+      '/root/cancel': controlRoute(() => root.cancel()),
+      '/before-shutdown': controlRoute(async () => ({ because: await control.beforeShutdown() })),
+      '/before-stop': controlRoute(async () => ({ because: await control.beforeStop() })),
+      '/relay': relayRoute(view, createHttp(), split(api.peerListen).port),
+    },
+  };
 };
 
 export interface Listeners {
@@ -153,47 +118,10 @@ export const openPeerListener = async (
   return { close: () => close(server) };
 };
 
-const openSocket = async (
-  { socket: path, api }: { readonly api: ApiConfig; readonly socket: string },
-  view: View,
-  control: SocketControl,
-  onError: (e: unknown) => void,
-): Promise<Server> => {
+const openSocket = async (path: string, server: Server): Promise<Listeners> => {
   await mkdir(dirname(path), { recursive: true, mode: 0o755 });
   // A killed daemon may have left the socket. The lock proves that no other daemon is running.
   await rm(path, { force: true });
-  const { get, post } = controlRoutes(view, control);
-  const shutdown = () => controlAnswer(async () => ({ because: await control.beforeShutdown?.() }));
-  const stop = () => controlAnswer(async () => ({ because: await control.beforeStop?.() }));
-  const services = control.services && serviceRoutes(control.services);
-  const upgrade = control.upgrade && upgradeRoutes(control.upgrade);
-  const root = control.root && rootRoutes(control.root);
-  const notify = (sendsTest: boolean) => () => controlAnswer(async () => control.alerts?.report(sendsTest));
-  const files = control.configuration && configurationRoutes(control.configuration);
-  const server = listenerFor(
-    {
-      get: {
-        ...get,
-        ...files?.get,
-        ...services?.get,
-        '/notify': notify(false),
-        ...upgrade?.get,
-        ...root?.get,
-      },
-      post: {
-        ...post,
-        ...files?.post,
-        ...services?.post,
-        '/notify/test': notify(true),
-        ...upgrade?.post,
-        ...root?.post,
-        '/before-shutdown': shutdown,
-        '/before-stop': stop,
-        '/relay': relayRoute(view, createHttp(), split(api.peerListen).port),
-      },
-    },
-    onError,
-  );
   const before = process.umask(0o177);
   try {
     await listen(server, { path });
@@ -201,7 +129,7 @@ const openSocket = async (
     process.umask(before);
   }
   await chmod(path, 0o600);
-  return server;
+  return { close: () => close(server) };
 };
 
 /** For the loopback listener, whose answers are large and take long to make. */
@@ -220,8 +148,7 @@ export const openListeners = async (
     await Promise.all(opened.map((l) => l.close()));
   };
   try {
-    const socket = await openSocket(where, view, control, onError);
-    opened.push({ close: () => close(socket) });
+    opened.push(await openSocket(where.socket, listenerFor(socketRoutes(where.api, view, control), onError)));
     const get = withConcurrencyLimit(localLimits.requests, localRoutes(view).get);
     const local = listenerFor({ get }, onError, undefined, localLimits.connections);
     await listen(local, split(where.api.listen));

@@ -2,20 +2,18 @@
  * Answers pgBackRest in place of the instance metadata, with credentials for its repository alone. pgBackRest asks again when they
  * are about to expire, also in the middle of a backup. Only the firewall's rules decide who gets here.
  */
+
 import { createServer, type Server } from 'node:http';
-import type { Clock } from '../../host/clock/port.ts';
 import type { Files } from '../../host/files/port.ts';
 import { messageOf } from '../../lib/message.ts';
 import { OperatorError } from '../../model/errors.ts';
 import { metadataFirewall, repositoryEndpoint } from '../../model/instance-metadata.ts';
-import type { Log } from '../../model/log.ts';
 import type { Repository } from '../../model/repository.ts';
 import type { RepositoryCredentials } from '../../providers/aws/repository-credentials.ts';
+import type { Parts } from '../parts.ts';
 import { close, listen } from './server.ts';
 
-export interface RepositoryEndpointDeps {
-  readonly clock: Clock;
-  readonly log: Log;
+export interface RepositoryEndpointDeps extends Parts<'clock' | 'log'> {
   readonly files: Pick<Files, 'exists'>;
   readonly repositories: () => readonly Repository[];
   readonly credentialsFor: (repositories: readonly Repository[]) => Promise<RepositoryCredentials>;

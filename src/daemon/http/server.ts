@@ -204,7 +204,7 @@ export const json = (status: number, value: unknown): Answer => ({
 });
 
 /** Answers with a control request's result, or `{}`. An OperatorError becomes a 503 with its message, remedy and exit code. */
-export const controlAnswer = async (make: () => Promise<unknown>): Promise<Answer> => {
+export const controlAnswer = async (make: () => unknown): Promise<Answer> => {
   try {
     return json(200, (await make()) ?? {});
   } catch (error) {
@@ -213,3 +213,8 @@ export const controlAnswer = async (make: () => Promise<unknown>): Promise<Answe
     return json(503, { error: message, remedy, exit });
   }
 };
+
+export const controlRoute =
+  (order: (query: URLSearchParams) => unknown): Route =>
+  ({ query }) =>
+    controlAnswer(() => order(query));

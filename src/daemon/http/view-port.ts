@@ -64,6 +64,9 @@ export interface View extends OwnView {
   /** Queries the peers and builds the overview of the cluster. */
   overview(): Promise<OverviewReport>;
   names(): HostNames;
+  /** An unknown name is returned unchanged. */
+  instanceOf(name: string): string;
+  hasPeers(): boolean;
   events?(): Promise<KnownEvents | undefined>;
   keys?(): Promise<KeysReport | undefined>;
 }

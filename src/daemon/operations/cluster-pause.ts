@@ -17,7 +17,7 @@ import type { ClusterPause } from '../../model/roles.ts';
 import type { PauseRecord } from '../../model/state.ts';
 import type { RoleStore } from '../../providers/role-store/port.ts';
 import { type ClusterPauseReport, clusterPauseReport } from '../../status/reports/cluster-pause.ts';
-import type { ClusterPauseControl, Control } from '../http/routes.ts';
+import type { CycleControl } from './control.ts';
 import { identityUnread, type OperationDeps } from './operation.ts';
 
 /** Gives the role store of an incarnation. `expire` marks the cached reading of it as stale. */
@@ -31,7 +31,7 @@ export interface ClusterPausesDeps extends Pick<OperationDeps, 'clock' | 'log' |
   readonly roles: () => RoleWriting | undefined;
   /** Empty until the host's identity is known. */
   readonly services: () => readonly Pick<BoundService, 'recovers'>[];
-  readonly control: Pick<Control, 'pause' | 'resume'>;
+  readonly control: Pick<CycleControl, 'pause' | 'resume'>;
 }
 
 /** A pause entry. A pause is ended early by a newer entry with a different `until`. */
@@ -84,7 +84,7 @@ const failureReasonOf = ({ facts, plan, outcome }: Snapshot, enabled: boolean): 
   return outcome.stages.find(({ name, result }) => name === stage?.name && result === 'failed')?.reason;
 };
 
-export class ClusterPauses implements ClusterPauseControl {
+export class ClusterPauses {
   readonly #deps: ClusterPausesDeps;
 
   constructor(deps: ClusterPausesDeps) {

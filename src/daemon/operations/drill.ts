@@ -8,8 +8,16 @@ import type { DrillSettings } from '../../model/drill.ts';
 import type { Facts } from '../../model/facts.ts';
 import { vetoPath } from '../../model/places.ts';
 import type { RunningAgent } from '../agent.ts';
-import type { DrillRequest } from '../http/routes.ts';
 import { identityUnread, type OperationDeps } from './operation.ts';
+
+/** Which failover to simulate. */
+export interface DrillRequest {
+  readonly lose?: string | undefined;
+  readonly to?: string | undefined;
+  readonly graceful: boolean;
+  /** Include in the report how to connect to this host's server. */
+  readonly live?: true;
+}
 
 export interface DrillDeps extends Pick<OperationDeps, 'cycle'> {
   readonly agent: Pick<RunningAgent, 'assembled' | 'status'>;

@@ -2,18 +2,16 @@
  * Asks the primary and its successor what would block a switchover. The inquiry is published in this agent's status, and
  * not saved.
  */
+
 import { type Answers, answersTo, checkpointStateOf } from '../../failover/switchover/blockers.ts';
-import type { Clock } from '../../host/clock/port.ts';
-import type { Wakeups } from '../../host/clock/wakeups.ts';
 import { again, poll } from '../../lib/poll.ts';
 import type { Inquiry, SwitchoverPlan } from '../../model/switchover.ts';
 import { routerNoticeMs } from '../../model/verdict.ts';
 import type { RunningAgent } from '../agent.ts';
+import type { Parts } from '../parts.ts';
 import { freshMs } from './operation.ts';
 
-export interface InquirerDeps {
-  readonly clock: Clock;
-  readonly wakeups: Pick<Wakeups, 'wake'>;
+export interface InquirerDeps extends Parts<'clock' | 'wakeups'> {
   readonly agent: Pick<RunningAgent, 'facts' | 'status'>;
 }
 

@@ -1,6 +1,5 @@
 /** Tracks whether this host is about to be lost: to a Spot interruption, a scheduled event, a shutdown or a new root volume. */
-import type { Clock } from '../../host/clock/port.ts';
-import type { Wakeups } from '../../host/clock/wakeups.ts';
+
 import type { StateHolder } from '../../host/state/holder.ts';
 import { repeat } from '../../lib/poll.ts';
 import type { CallContext } from '../../model/call.ts';
@@ -8,11 +7,10 @@ import type { Log } from '../../model/log.ts';
 import { isDue, type Notice, noticeText } from '../../model/notice.ts';
 import { rootNote } from '../../model/root-replacement.ts';
 import { askedEveryMs } from '../departure.ts';
+import type { Parts } from '../parts.ts';
 
-export interface NoticesDeps {
-  readonly clock: Clock;
+export interface NoticesDeps extends Parts<'clock' | 'wakeups'> {
   readonly log: Pick<Log, 'warn'>;
-  readonly wakeups: Pick<Wakeups, 'wake'>;
   readonly state: Pick<StateHolder, 'now'>;
   /** Asks the cloud. May reject. */
   readonly notice: (ctx: CallContext) => Promise<Notice | undefined>;

@@ -1,14 +1,12 @@
 /** What the operations that an operator requests have in common. */
+
 import type { Snapshot } from '../../engine/cycle/snapshot.ts';
-import type { Clock } from '../../host/clock/port.ts';
 import type { Wakeups } from '../../host/clock/wakeups.ts';
 import { OperatorError } from '../../model/errors.ts';
-import type { Log } from '../../model/log.ts';
 import type { RunningAgent } from '../agent.ts';
+import type { Parts } from '../parts.ts';
 
-export interface OperationDeps {
-  readonly clock: Clock;
-  readonly log: Log;
+export interface OperationDeps extends Parts<'clock' | 'log'> {
   readonly wakeups: Wakeups;
   readonly agent: Pick<RunningAgent, 'assembled' | 'facts' | 'status'>;
   /** Runs a new cycle and returns its result. */

@@ -4,16 +4,13 @@
  */
 
 import { stopStep } from '../../failover/in-sync/planned-stop.ts';
-import type { Clock } from '../../host/clock/port.ts';
-import type { Wakeups } from '../../host/clock/wakeups.ts';
 import { again, poll } from '../../lib/poll.ts';
 import type { Facts } from '../../model/facts.ts';
+import type { Parts } from '../parts.ts';
 
-export interface PlannedStopDeps {
-  readonly clock: Clock;
+export interface PlannedStopDeps extends Parts<'clock' | 'wakeups'> {
   /** The facts of the newest pass. */
   readonly facts: () => Facts | undefined;
-  readonly wakeups: Pick<Wakeups, 'wake'>;
 }
 
 /** The longest that a stop is held up, ms. Leaving takes five passes in a row, each of which may take seconds on a busy host. */

@@ -10,7 +10,6 @@ import { OperatorError } from '../../model/errors.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { PromotionDecision, PromotionOrder, PromotionRequest } from '../../model/promotion.ts';
 import type { Objection } from '../../model/switchover.ts';
-import type { PromotionControl } from '../http/routes.ts';
 import { freshMs, type OperationDeps } from './operation.ts';
 
 export interface PromotionDeps extends OperationDeps {
@@ -41,7 +40,7 @@ const orderExpired: Objection = {
   remedy: 'see what this host is waiting for (agent explain), then try again',
 };
 
-export class Promotion implements PromotionControl {
+export class Promotion {
   readonly #deps: PromotionDeps;
   #begun: Begun | undefined;
 
@@ -67,6 +66,7 @@ export class Promotion implements PromotionControl {
     return begun.order;
   }
 
+  /** With `go`, starts it unless it is refused, and does not wait for its end. */
   async ask(request: PromotionRequest, go: boolean): Promise<PromotionReport> {
     // The primary's instance may have been stopped a moment ago, and EC2 is normally read only once a minute.
     this.#deps.agent.assembled?.cycle.renew();

@@ -12,10 +12,18 @@ import type { RebuildOrder, RebuildPlan, RebuildStep, RebuildView } from '../../
 import type { Objection } from '../../model/switchover.ts';
 import { type RebuildReport, rebuildReport } from '../../status/reports/rebuild.ts';
 import { hasRoom, type RebuildRoom } from '../../status/reports/rebuild-room.ts';
-import type { RebuildControl, RebuildRequest } from '../http/routes.ts';
 import { freshMs, type OperationDeps } from './operation.ts';
 import { SelfRebuild } from './self-rebuild.ts';
 import { SelfRepair } from './self-repair.ts';
+
+export interface RebuildRequest {
+  /** Delete the old data instead of keeping it. */
+  readonly discards: boolean;
+  /** Rebuild even if the server is healthy. */
+  readonly anyway: boolean;
+  /** Copy the primary's data, even if its logs or a replica could supply it. */
+  readonly copies?: boolean;
+}
 
 export interface RebuildDeps extends OperationDeps {
   /** What the server waits for, or why it failed, according to a cycle that began after `since` (ms since boot). */
@@ -91,7 +99,7 @@ interface PendingRemoval {
 const stepsOf = ({ going }: RebuildView, plan: RebuildPlan | undefined): readonly RebuildStep[] =>
   going === undefined || (plan !== undefined && plan.server !== going.of) ? [] : going.steps;
 
-export class Rebuild implements RebuildControl {
+export class Rebuild {
   readonly #deps: RebuildDeps;
   readonly #self = new SelfRebuild();
   readonly #repair: SelfRepair;
@@ -119,6 +127,7 @@ export class Rebuild implements RebuildControl {
     return order?.kind === 'look' && wantsCopy ? { ...order, copy: 'primary' } : order;
   }
 
+  /** With `go`, starts it unless it is refused, and does not wait for its end. */
   async ask(request: RebuildRequest, go: boolean, repairs = false): Promise<RebuildReport> {
     const { view, service } = await this.#readWithDonors(request);
     // A rebuild that has begun needs no new decision, unless its new server failed.
@@ -171,6 +180,7 @@ export class Rebuild implements RebuildControl {
     return rebuildReport(dropped === undefined ? plan : { kind: 'refuse', reasons: dropped }, shown);
   }
 
+  /** With `go`, removes the old data that earlier rebuilds kept. */
   async forget(request: RebuildRequest, go: boolean): Promise<RebuildReport> {
     const { view } = await this.#readWithDonors(request);
     const isNeeded = !view.whole && view.kept.length > 0 && !request.discards;

@@ -7,7 +7,6 @@ import { pauseInForce, withRestartRequest } from '../../model/state.ts';
 import { evaluateServices } from '../../status/overview/services.ts';
 import type { ServiceReport } from '../../status/reports/service.ts';
 import type { RunningAgent } from '../agent.ts';
-import type { ServiceControl } from '../http/listeners.ts';
 import type { ControlDeps } from './control.ts';
 
 interface Deps extends Pick<ControlDeps, 'clock' | 'board' | 'wakeups' | 'state'> {
@@ -108,10 +107,11 @@ const restart = async (deps: Deps, name: string): Promise<ServiceReport> => {
   return reportOf(deps, seen);
 };
 
-export const serviceControlOf = (deps: Deps): ServiceControl => ({
-  report: async (name) => reportOf(deps, await inspect(deps, name)),
-  restart: (name) => restart(deps, name),
-  async cancelRestart(name) {
+export const serviceControlOf = (deps: Deps) => ({
+  report: async (name: string) => reportOf(deps, await inspect(deps, name)),
+  /** Requests a restart unless it is refused, and does not wait for it. */
+  restart: (name: string) => restart(deps, name),
+  async cancelRestart(name: string) {
     const seen = await inspect(deps, name);
     await deps.state.update((before) => withRestartRequest(before, seen.unit ?? '', undefined));
     deps.wakeups.wake('agent restart');

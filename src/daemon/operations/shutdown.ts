@@ -4,22 +4,19 @@
  */
 
 import { shutdownStep } from '../../failover/switchover/announced.ts';
-import type { Clock } from '../../host/clock/port.ts';
-import type { Wakeups } from '../../host/clock/wakeups.ts';
 import type { Facts } from '../../model/facts.ts';
+import type { Parts } from '../parts.ts';
 import type { Notices } from './notices.ts';
 import { beforeStop, leavingMs } from './planned-stop.ts';
 import type { Switchover } from './switchover.ts';
 import type { SwitchoverRequester } from './switchover-requester.ts';
 
-export interface ShutdownDeps {
-  readonly clock: Clock;
+export interface ShutdownDeps extends Parts<'clock' | 'wakeups'> {
   readonly notices: Pick<Notices, 'shutDown'>;
   readonly switchover: Pick<Switchover, 'target'>;
   readonly requester: Pick<SwitchoverRequester, 'request'>;
   /** The facts of the newest pass. */
   readonly facts: () => Facts | undefined;
-  readonly wakeups: Pick<Wakeups, 'wake'>;
 }
 
 /** Deadlines for starting a switchover, for finishing one that has started, and for all; ms since the shutdown began. */

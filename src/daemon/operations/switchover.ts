@@ -21,7 +21,6 @@ import type {
   SwitchoverPlan,
   TakeoverAnswer,
 } from '../../model/switchover.ts';
-import type { SwitchoverControl } from '../http/routes.ts';
 import type { Inquirer } from './inquiry.ts';
 import { freshMs, identityUnread, type OperationDeps } from './operation.ts';
 import { slotLossOf } from './slot-copies.ts';
@@ -76,7 +75,7 @@ interface Begun {
   readonly undone?: true;
 }
 
-export class Switchover implements SwitchoverControl {
+export class Switchover {
   readonly #deps: SwitchoverDeps;
   #begun: Begun | undefined;
 
@@ -112,6 +111,7 @@ export class Switchover implements SwitchoverControl {
     return isMoving ? this.#begun?.plan.to.instance : undefined;
   }
 
+  /** With `go`, starts it unless it is refused, and does not wait for its end. */
   ask(target: string | undefined, go: boolean, force = false): Promise<SwitchoverReport> {
     return this.#ask(target, { go, force, takesBacklog: force });
   }

@@ -18,7 +18,6 @@ import type { Facts } from '../../model/facts.ts';
 import type { NoteWrites } from '../../model/note.ts';
 import { withNotes } from '../../model/note.ts';
 import type { UpgradeReport, UpgradeRequest } from '../../model/upgrade.ts';
-import type { UpgradeControl } from '../http/listeners.ts';
 import { identityUnread, type OperationDeps } from './operation.ts';
 import type { SwitchoverRequester } from './switchover-requester.ts';
 
@@ -30,7 +29,7 @@ export interface UpgradeDeps extends OperationDeps {
 /** Maximum age of the facts while an operator watches, ms. */
 const watchedMs = 4_000;
 
-export class Upgrade implements UpgradeControl {
+export class Upgrade {
   readonly #deps: UpgradeDeps;
 
   constructor(deps: UpgradeDeps) {
@@ -44,6 +43,7 @@ export class Upgrade implements UpgradeControl {
     return upgradeReport(last, cluster);
   }
 
+  /** Plans the request. With `go` it also gives the order, and does not wait for it. */
   async ask(request: UpgradeRequest, go: boolean): Promise<UpgradeReport> {
     const { log, wakeups, cycle } = this.#deps;
     await cycle();

@@ -1,18 +1,16 @@
 /** Runs the rollout of a stored configuration beside the daemon's cycles, and says which configuration this host has. */
+
 import { clusterPause } from '../../cluster/pause.ts';
 import { highestClaim } from '../../cluster/record/epochs.ts';
 import { raftReport } from '../../cluster/reports/raft.ts';
 import { type RolloutPeer, ranks } from '../../cluster/rollout/turn.ts';
 import { partDigests } from '../../config/part-digests.ts';
 import { readCopy, saveCopy } from '../../config/stored-copy.ts';
-import type { StatusBoard } from '../../engine/cycle/snapshot.ts';
-import type { Clock } from '../../host/clock/port.ts';
 import type { Wakeups } from '../../host/clock/wakeups.ts';
 import { repeat } from '../../lib/poll.ts';
-import type { AgentConfig, Paths } from '../../model/config.ts';
+import type { Paths } from '../../model/config.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { ByName } from '../../model/in-force.ts';
-import type { Log } from '../../model/log.ts';
 import { lastKnown } from '../../model/reading.ts';
 import {
   type ConfigurationDetails,
@@ -20,18 +18,16 @@ import {
   type RolloutStatus,
   type VersionName,
 } from '../../model/stored-config.ts';
-import type { Peers } from '../../providers/peers/port.ts';
 import type { Loaded, RunningAgent } from '../agent.ts';
+import { askPeers, type Parts } from '../parts.ts';
 import { Rollout, type RolloutDeps, type RolloutMember } from './rollout.ts';
 
-export interface ConfigurationWatchDeps extends Pick<RolloutDeps, 'reload' | 'announce'> {
-  readonly clock: Clock;
-  readonly log: Log;
+export interface ConfigurationWatchDeps
+  extends Parts<'clock' | 'log' | 'board' | 'peers'>,
+    Pick<RolloutDeps, 'reload' | 'announce'> {
   readonly paths: Paths;
   readonly agent: RunningAgent;
-  readonly board: StatusBoard;
   readonly wakeups: Wakeups;
-  readonly peers: (config: AgentConfig) => Peers;
   /** Connects to the store that the host's files name. */
   readonly stored?: () => Promise<
     Pick<RolloutDeps, 'instance' | 'store' | 'trials' | 'validate'> | undefined
@@ -91,8 +87,7 @@ export class ConfigurationWatch {
 
   get details(): ConfigurationDetails {
     const { loaded } = this.#deps.agent;
-    const digests = this.#digests.get(loaded) ?? partDigests(loaded.raw ?? {});
-    this.#digests.set(loaded, digests);
+    const digests = this.#digests.getOrInsertComputed(loaded, ({ raw = {} }) => partDigests(raw));
     const verdict = this.#deps.board.latest?.verdicts.find(({ unapplied }) => unapplied !== undefined);
     const unapplied = verdict?.unapplied && { state: verdict.unapplied, because: verdict.found };
     return { digests, unapplied, ...this.rollout?.details };
@@ -113,8 +108,7 @@ export class ConfigurationWatch {
   }
 
   async #askPeers(signal: AbortSignal): Promise<readonly RolloutPeer[]> {
-    const { agent, peers } = this.#deps;
-    const key = agent.facts && lastKnown(agent.facts.secrets)?.value;
+    const { agent } = this.#deps;
     const known = agent.facts?.peers ?? [];
     const newest = this.rollout?.status.newest;
     const ofSameStore = (rollout: RolloutStatus | undefined) =>
@@ -122,10 +116,8 @@ export class ConfigurationWatch {
     const wake = known
       .flatMap(({ status }) => ofSameStore(status?.rollout) ?? [])
       .some((rollout) => rollout.rank !== undefined && !isSameVersion(rollout.newest, newest));
-    const asked = known.map(({ instance, address }) => ({ instance, address }));
-    const answers = key
-      ? await peers(agent.config).ask(asked, key, { wake }, { signal, deadlineMs: 5_000 })
-      : known;
+    const answers =
+      (await askPeers(this.#deps, agent.facts, { wake }, { signal, deadlineMs: 5_000 })) ?? known;
     return answers.map(({ instance, status }) => ({
       instance,
       answers: status !== undefined,

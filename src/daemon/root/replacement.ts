@@ -2,11 +2,9 @@
  * Prepares this host for a new root volume, and ends that again (the lost-state rule in docs/internals/protocol.md). The note in
  * the state does the work: its store saves the copy, and the passes take the server out of the in-sync set.
  */
+
 import { stopStep } from '../../failover/in-sync/planned-stop.ts';
-import type { Clock } from '../../host/clock/port.ts';
-import type { Wakeups } from '../../host/clock/wakeups.ts';
 import type { Files } from '../../host/files/port.ts';
-import type { StateHolder } from '../../host/state/holder.ts';
 import { again, poll } from '../../lib/poll.ts';
 import { Slots } from '../../lib/slots.ts';
 import type { Paths } from '../../model/config.ts';
@@ -23,15 +21,13 @@ import {
   rootNote,
 } from '../../model/root-replacement.ts';
 import type { RunningAgent } from '../agent.ts';
+import type { Parts } from '../parts.ts';
 import { backupObstacle, clusterObstacle, lossObstacles } from './obstacles.ts';
 import { type SavedState, savedStatePath } from './saved-state.ts';
 
-export interface RootReplacementDeps {
-  readonly clock: Clock;
+export interface RootReplacementDeps extends Parts<'clock' | 'wakeups' | 'state'> {
   readonly log: Pick<Log, 'warn'>;
-  readonly wakeups: Pick<Wakeups, 'wake'>;
   readonly agent: Pick<RunningAgent, 'assembled' | 'config' | 'digest' | 'facts'>;
-  readonly state: StateHolder;
   readonly savedState: Pick<SavedState, 'sweep'>;
   readonly files: Files;
   readonly paths: Pick<Paths, 'config'>;

@@ -1,7 +1,8 @@
 /** When this host's image was built, and what hostkeel-image.service found at boot: whether the host still matches it. */
 
-import { readFileSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { join } from 'node:path';
+import { textOrEmpty } from '../../host/files/text.ts';
 import { parseJson } from '../../lib/json.ts';
 import { counted } from '../../lib/style.ts';
 import { recordPath } from '../../model/image.ts';
@@ -24,14 +25,6 @@ export const imageBuiltAt = (root: string): number | undefined => {
   }
 };
 
-const textOf = (path: string): string => {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    return '';
-  }
-};
-
 /** Undefined while the file is still being written. */
 const decode = (text: string) => parseJson(text) as ImageReport | undefined;
 
@@ -47,12 +40,12 @@ export class ImageCheck {
 
   /** Undefined if the image was not built from a specification, or while the comparison runs. */
   read(): ImageReport | undefined {
-    return decode(textOf(this.#path));
+    return decode(textOrEmpty(this.#path));
   }
 
   /** Logs each result once. */
   logResult(): void {
-    const text = textOf(this.#path);
+    const text = textOrEmpty(this.#path);
     const found = text === this.#logged ? undefined : decode(text);
     if (found === undefined) return;
     this.#logged = text;

@@ -22,7 +22,6 @@ const applied = new WeakMap<Snapshot, KeysStatus | undefined>();
 /** As of the last whole cycle: a value that was only read may not be in force yet. */
 export const appliedKeys = ({ latest }: Pick<StatusBoard, 'latest'>): Pick<PeerStatus, 'keys'> => {
   if (latest === undefined) return {};
-  if (!applied.has(latest)) applied.set(latest, appliedIn(latest));
-  const keys = applied.get(latest);
+  const keys = applied.getOrInsertComputed(latest, appliedIn);
   return keys === undefined ? {} : { keys };
 };

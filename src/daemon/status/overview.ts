@@ -7,9 +7,8 @@ import { type HostNames, hostsCalled, namesOf } from '../../cluster/members/name
 import type { StatusBoard } from '../../engine/cycle/snapshot.ts';
 import { errantOf } from '../../engine/profile/bind.ts';
 import type { ServicePorts } from '../../engine/profile/profile.ts';
-import type { Clock } from '../../host/clock/port.ts';
 import type { StateHolder } from '../../host/state/holder.ts';
-import { type AgentConfig, hasPeers } from '../../model/config.ts';
+import { hasPeers } from '../../model/config.ts';
 import { OperatorError } from '../../model/errors.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { Overview } from '../../model/overview.ts';
@@ -17,7 +16,6 @@ import type { PeerAnswer, PeerStatus } from '../../model/peer.ts';
 import { lastKnown } from '../../model/reading.ts';
 import { replicatedIn } from '../../model/replicated.ts';
 import type { Serving } from '../../model/verdict.ts';
-import type { Peers } from '../../providers/peers/port.ts';
 import { overviewSamples } from '../../status/overview/health.ts';
 import { overviewOf, startingOverview } from '../../status/overview/index.ts';
 import { namedOf } from '../../status/overview/input.ts';
@@ -25,16 +23,17 @@ import { type KeysReport, keysReport } from '../../status/reports/keys.ts';
 import type { RunningAgent } from '../agent.ts';
 import type { View } from '../http/view-port.ts';
 import { drillSettings } from '../operations/drill.ts';
+import type { Parts } from '../parts.ts';
 import { withServing } from './own-status.ts';
 import { StoreProbe } from './store-probe.ts';
 import { UnitStatusReader } from './units.ts';
 import { type ViewDeps, viewOf } from './view.ts';
 
-export interface OverviewReaderDeps extends Pick<ViewDeps, 'configured' | 'proofs'> {
-  readonly clock: Clock;
+export interface OverviewReaderDeps
+  extends Parts<'clock' | 'peers'>,
+    Pick<ViewDeps, 'configured' | 'proofs'> {
   readonly board: Pick<StatusBoard, 'latest' | 'refused' | 'failure' | 'doing' | 'unfenced'>;
   readonly agent: Pick<RunningAgent, 'config' | 'facts' | 'assembled'>;
-  readonly peers: (config: AgentConfig) => Peers;
   readonly ownStatus: () => PeerStatus | undefined;
   readonly serving: () => Promise<Serving>;
   readonly probeProcesses?: () => Promise<void>;
@@ -235,6 +234,8 @@ export const overviewViewOf = (deps: ViewDeps & Pick<OverviewReaderDeps, 'peers'
     },
     keys: () => overviews.keys(),
     names: () => overviews.names(),
+    instanceOf: (name) => overviews.instanceOf(name),
+    hasPeers: () => hasPeers(deps.agent.config),
     metrics: () => [...own.metrics(), ...overviewSamples(overviews.cached())],
   };
   return { view, overviews };

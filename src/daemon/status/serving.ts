@@ -2,7 +2,7 @@
 import type { Clock } from '../../host/clock/port.ts';
 import { DeadlineExceeded } from '../../lib/deadline.ts';
 import { isSignalTimeout, messageOf } from '../../lib/message.ts';
-import { ProviderError } from '../../model/errors.ts';
+import { hasFault } from '../../model/errors.ts';
 import type { Serving } from '../../model/verdict.ts';
 
 const servingMaxAgeMs = 500;
@@ -15,9 +15,7 @@ const nothing = (because: string): Serving => ({ primary: false, replica: false,
 const slow = (because: string): Serving => ({ ...nothing(because), silent: 'slow' });
 
 const isTimeout = (error: unknown): boolean =>
-  isSignalTimeout(error) ||
-  error instanceof DeadlineExceeded ||
-  (error instanceof ProviderError && error.fault === 'timeout');
+  isSignalTimeout(error) || error instanceof DeadlineExceeded || hasFault(error, 'timeout');
 
 /**
  * The first service that has a primary decides. If the query fails or is too slow, the host is neither primary nor replica.

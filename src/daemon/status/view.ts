@@ -1,11 +1,10 @@
 /** Builds the view of the daemon that the HTTP listeners read. */
 
-import { type StatusBoard, withLease } from '../../engine/cycle/snapshot.ts';
+import { withLease } from '../../engine/cycle/snapshot.ts';
 import type { BaseFacts, ServicePorts } from '../../engine/profile/profile.ts';
 import type { RoleLoop } from '../../engine/roles/loop.ts';
 import type { Guard } from '../../failover/guard/guard.ts';
 import type { RenewalsGranted } from '../../failover/lease/renewals-granted.ts';
-import type { Clock } from '../../host/clock/port.ts';
 import type { Wakeups } from '../../host/clock/wakeups.ts';
 import type { Poolers } from '../../host/sessions/poolers.ts';
 import type { StateHolder } from '../../host/state/holder.ts';
@@ -21,6 +20,7 @@ import type { DiskWatch } from '../disk/watch.ts';
 import type { OwnView, PeerKey } from '../http/view-port.ts';
 import { Admission } from '../operations/admission.ts';
 import type { Notices } from '../operations/notices.ts';
+import type { Parts } from '../parts.ts';
 import type { ConfigurationWatch } from '../rollout/watch.ts';
 import type { VolumeWatch } from '../volumes/watch.ts';
 import { ArbiterProbe, aboutOf, RestartProbe, reasonsOf } from './health-summary.ts';
@@ -28,9 +28,7 @@ import { appliedKeys } from './keys.ts';
 import { daemonSamples, imageAgeSamples, imageSamples, roleSamples } from './metrics.ts';
 import { ServingCache } from './serving.ts';
 
-export interface ViewDeps {
-  readonly clock: Clock;
-  readonly board: StatusBoard;
+export interface ViewDeps extends Parts<'clock' | 'board'> {
   readonly wakeups: Wakeups;
   readonly agent: RunningAgent;
   readonly service: ServicePorts;

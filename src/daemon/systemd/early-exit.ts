@@ -1,8 +1,10 @@
 /**
  * Slows down an agent that keeps exiting right after its start. Without a lease, it need not restart four times a second.
  */
-import { readFileSync, writeFileSync } from 'node:fs';
+
+import { writeFileSync } from 'node:fs';
 import type { Clock } from '../../host/clock/port.ts';
+import { textOrEmpty } from '../../host/files/text.ts';
 import type { LeaseFile } from '../../host/lease/port.ts';
 
 /** Delay between two starts with the same configuration, ms. */
@@ -25,15 +27,6 @@ export interface EarlyExit {
   readonly signal: AbortSignal;
 }
 
-const lastExit = (mark: string): readonly [at: number, digest: string] => {
-  try {
-    const [at, ...digest] = readFileSync(mark, 'utf8').split(' ');
-    return [Number(at), digest.join(' ')];
-  } catch {
-    return [Number.NEGATIVE_INFINITY, ''];
-  }
-};
-
 /** The first failure exits at once. Repeated ones wait before they exit, but only until the configuration changes. */
 export const delayEarlyExit = async (end: EarlyExit): Promise<void> => {
   const { mark, digest, lease, clock, startedAt, signal } = end;
@@ -44,8 +37,8 @@ export const delayEarlyExit = async (end: EarlyExit): Promise<void> => {
   if (isAwaited || signal.aborted || now() - startedAt > earlyMs) return;
   const readDigest = () => digest().catch(String);
   const present = await readDigest();
-  const [at, known] = lastExit(mark);
-  const until = known === present && startedAt - at < gapMs ? now() + delayMs : 0;
+  const [at, ...known] = textOrEmpty(mark).split(' ');
+  const until = known.join(' ') === present && startedAt - Number(at) < gapMs ? now() + delayMs : 0;
   while (now() < until && !signal.aborted && (await readDigest()) === present)
     await clock.sleep(pollMs, signal).catch(() => undefined);
   writeFileSync(mark, `${now()} ${present}`);

@@ -6,7 +6,7 @@ import type { Clock } from '../../host/clock/port.ts';
 import type { FileSystems, Usage } from '../../host/volumes/port.ts';
 import { messageOf } from '../../lib/message.ts';
 import type { CallContext } from '../../model/call.ts';
-import { OperatorError, ProviderError } from '../../model/errors.ts';
+import { hasFault, OperatorError } from '../../model/errors.ts';
 import type { Log } from '../../model/log.ts';
 import type { Identity } from '../../model/membership.ts';
 import { reloadAgent } from '../../model/remedies.ts';
@@ -39,7 +39,7 @@ const extendMs = 15 * 60_000;
 
 /** Every local user can read the status, and a denial names the account and the role. The log has it all. */
 const obstacleOf = (error: unknown): NonNullable<VolumeStatus['obstacle']> => ({
-  because: error instanceof ProviderError && error.fault === 'denied' ? 'AWS denies it' : messageOf(error),
+  because: hasFault(error, 'denied') ? 'AWS denies it' : messageOf(error),
   remedy: error instanceof OperatorError ? error.remedy : 'check the path in host.volumes',
 });
 

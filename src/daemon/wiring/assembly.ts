@@ -119,18 +119,10 @@ const storesOf = (
   copies: Copies,
 ) => {
   const stores = new Map<string, RoleStore>();
-  return (incarnation: string): RoleStore => {
-    const store =
-      stores.get(incarnation) ??
-      createRoleStore(config, incarnation, {
-        clock: adapters.clock,
-        aws: adapters.aws,
-        region,
-        copy: copies.record(incarnation),
-      });
-    stores.set(incarnation, store);
-    return store;
-  };
+  return (incarnation: string): RoleStore =>
+    stores.getOrInsertComputed(incarnation, () =>
+      createRoleStore(config, incarnation, { ...adapters, region, copy: copies.record(incarnation) }),
+    );
 };
 
 const portsOf = (

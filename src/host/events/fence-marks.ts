@@ -2,10 +2,13 @@
  * Notes that a fence has ended a server's process, which systemd cannot tell from a crash or from anybody's stop. Only `agent events`
  * reads this. The files are in memory, so no disk holds a fence up.
  */
-import { readFileSync, writeFileSync } from 'node:fs';
+
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { parseJson } from '../../lib/json.ts';
 import type { Fenceable } from '../../model/lease.ts';
 import type { FenceMark } from '../../model/units.ts';
+import { textOrEmpty } from '../files/text.ts';
 
 const pathOf = (runtime: string, unit: string): string => join(runtime, `fenced-${unit}`);
 
@@ -25,10 +28,5 @@ export const markFenced = (
   }
 };
 
-export const readFenceMark = (runtime: string, unit: string): FenceMark | undefined => {
-  try {
-    return JSON.parse(readFileSync(pathOf(runtime, unit), 'utf8'));
-  } catch {
-    return undefined;
-  }
-};
+export const readFenceMark = (runtime: string, unit: string): FenceMark | undefined =>
+  parseJson(textOrEmpty(pathOf(runtime, unit))) as FenceMark | undefined;

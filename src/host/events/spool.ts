@@ -2,6 +2,7 @@
  * Where a command leaves its event for the daemon: one file, written when it begins and again when it ends. Beside a daemon that
  * is in /run, so that neither a hung daemon nor a full or stalled disk holds the command up.
  */
+
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { uptime } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -9,6 +10,7 @@ import { parseJson } from '../../lib/json.ts';
 import type { Paths } from '../../model/config.ts';
 import { type ClusterEvent, decodeEvents, keptEvents } from '../../model/event.ts';
 import { codeOf } from '../files/errors.ts';
+import { isAlive } from '../processes/alive.ts';
 
 export const eventPlaces = ({ state, runtime }: Pick<Paths, 'state' | 'runtime'>) => ({
   log: join(state, 'events.json'),
@@ -30,11 +32,7 @@ export const spoolEvent = (directory: string, event: ClusterEvent): void => {
 
 const isWriterAlive = (name: string): boolean => {
   const [at = 0, pid = 0] = name.split('-').map(Number);
-  try {
-    return pid > 0 && at > Date.now() - uptime() * 1_000 && process.kill(pid, 0);
-  } catch (error) {
-    return codeOf(error) === 'EPERM';
-  }
+  return pid > 0 && at > Date.now() - uptime() * 1_000 && isAlive(pid);
 };
 
 /** What is missing or damaged is empty. Without permission, an empty answer would look complete. */

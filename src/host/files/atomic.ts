@@ -26,12 +26,8 @@ export const temporaryName = (real: string): string => join(dirname(real), `.${b
 
 /** A rename or unlink is only durable once its directory is. */
 export const syncDirectory = async (directory: string): Promise<void> => {
-  const handle = await open(directory, constants.O_RDONLY | constants.O_DIRECTORY);
-  try {
-    await handle.sync();
-  } finally {
-    await handle.close();
-  }
+  await using handle = await open(directory, constants.O_RDONLY | constants.O_DIRECTORY);
+  await handle.sync();
 };
 
 export const removeIfThere = async (real: string): Promise<boolean> => {
@@ -58,18 +54,14 @@ const writeNew = async (
   permissions: FilePermissions,
 ): Promise<void> => {
   const flags = constants.O_WRONLY | constants.O_CREAT | constants.O_EXCL | constants.O_NOFOLLOW;
-  const handle = await open(temporary, flags, 0o600).catch(async (error: unknown) => {
+  await using handle = await open(temporary, flags, 0o600).catch(async (error: unknown) => {
     if (codeOf(error) !== 'EEXIST') throw error;
     await unlink(temporary);
     return open(temporary, flags, 0o600);
   });
-  try {
-    await setPermissions(handle, permissions);
-    await handle.writeFile(content);
-    await handle.sync();
-  } finally {
-    await handle.close();
-  }
+  await setPermissions(handle, permissions);
+  await handle.writeFile(content);
+  await handle.sync();
 };
 
 /**

@@ -37,13 +37,9 @@ const setPermissionsInPlace = async (
   permissions: FilePermissions,
   extra: number,
 ): Promise<void> => {
-  const handle = await atEntry(real, (pinned) => open(pinned, readFlags | extra));
-  try {
-    await setPermissions(handle, permissions);
-    await handle.sync();
-  } finally {
-    await handle.close();
-  }
+  await using handle = await atEntry(real, (pinned) => open(pinned, readFlags | extra));
+  await setPermissions(handle, permissions);
+  await handle.sync();
 };
 
 /** Parents get 0755 whatever the agent's umask is, so that the owner of a path below them can reach it. */

@@ -29,14 +29,10 @@ export async function* readStream(
 }
 
 export const readEnd = async (path: string, most: number): Promise<{ size: number; bytes: Buffer }> => {
-  const file = await open(path, 'r');
-  try {
-    const { size } = await file.stat();
-    const { buffer, bytesRead } = await file.read(Buffer.alloc(most), 0, most, Math.max(0, size - most));
-    return { size, bytes: buffer.subarray(0, bytesRead) };
-  } finally {
-    await file.close();
-  }
+  await using file = await open(path, 'r');
+  const { size } = await file.stat();
+  const { buffer, bytesRead } = await file.read(Buffer.alloc(most), 0, most, Math.max(0, size - most));
+  return { size, bytes: buffer.subarray(0, bytesRead) };
 };
 
 /** Writes a new file in place of whatever has that name. */

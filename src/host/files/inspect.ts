@@ -36,16 +36,12 @@ const shown = (whole: Buffer): string | undefined =>
 const BEGINNING = 4096;
 
 export const textAt = async (real: string): Promise<string | undefined> => {
-  const handle = await open(real, readFlags).catch(ignoreMissing);
+  await using handle = await open(real, readFlags).catch(ignoreMissing);
   if (handle === undefined) return undefined;
-  try {
-    const { size } = await handle.stat();
-    if (size > MAX_WHOLE) return undefined;
-    const { buffer } = await handle.read(Buffer.alloc(Math.min(size, BEGINNING), ' '), { position: 0 });
-    return buffer.includes(0) ? undefined : shown(await handle.readFile());
-  } finally {
-    await handle.close();
-  }
+  const { size } = await handle.stat();
+  if (size > MAX_WHOLE) return undefined;
+  const { buffer } = await handle.read(Buffer.alloc(Math.min(size, BEGINNING), ' '), { position: 0 });
+  return buffer.includes(0) ? undefined : shown(await handle.readFile());
 };
 
 /** Reads by path: for a small file Node needs one trip to its thread pool, against five through a handle. */

@@ -26,12 +26,8 @@ const present = async (real: string): Promise<(FilePermissions & { content: Buff
   const stat = await lstat(real).catch(() => undefined);
   // Only regular files are kept. A link that is being replaced is not restored.
   if (stat?.isFile() !== true) return undefined;
-  const handle = await open(real, readFlags);
-  try {
-    return { content: await handle.readFile(), mode: stat.mode & 0o7777, uid: stat.uid, gid: stat.gid };
-  } finally {
-    await handle.close();
-  }
+  await using handle = await open(real, readFlags);
+  return { content: await handle.readFile(), mode: stat.mode & 0o7777, uid: stat.uid, gid: stat.gid };
 };
 
 /** Old versions may hold old secrets, so only root may read them. `directory` is a real path: `<root>/var/lib/hostkeel/previous`. */

@@ -2,28 +2,18 @@
  * Encrypts a job's requests and answers, which SSM stores for a month: X25519 between the host's key and a key that only the
  * calling process has, then AES-GCM. Who is at the other end is proved by the channel, not here.
  */
-import {
-  createCipheriv,
-  createDecipheriv,
-  createPublicKey,
-  diffieHellman,
-  generateKeyPairSync,
-  hkdfSync,
-  type KeyObject,
-  randomBytes,
-} from 'node:crypto';
+
+import { createPublicKey, diffieHellman, generateKeyPairSync, hkdfSync, type KeyObject } from 'node:crypto';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { parseJson } from '../../lib/json.ts';
 import { sha256 } from '../../lib/sha256.ts';
 import type { JobOrder } from '../../model/job.ts';
+import { seal, unseal } from '../sealed.ts';
 
 /** The first character of a message. All of a message is base64url, so that it means nothing to a shell. */
 export const marks = { greet: 'g', sealed: 's', plain: 'p' } as const;
 
 export const publicKeyLength = 43;
-const cipher = 'aes-256-gcm';
-const ivBytes = 12;
-const authTagLength = 16;
 const maxOutputLength = 2 * 1024 ** 2;
 
 export const newKey = (): KeyObject => generateKeyPairSync('x25519').privateKey;
@@ -51,24 +41,12 @@ export const envelopeOf = (privateKey: KeyObject, otherKey: string) => {
     return Buffer.from(hkdfSync('sha256', shared, '', `hostkeel/job-${direction}/1`, 32));
   };
   return {
-    seal: (direction: Direction, value: object): string => {
-      const iv = randomBytes(ivBytes);
-      const sealing = createCipheriv(cipher, keyFor(direction), iv, { authTagLength });
-      const body = sealing.update(gzipSync(JSON.stringify(value)));
-      return Buffer.concat([iv, body, sealing.final(), sealing.getAuthTag()]).toString('base64url');
-    },
+    seal: (direction: Direction, value: object): string =>
+      seal(gzipSync(JSON.stringify(value)), keyFor(direction)).toString('base64url'),
     /** Undefined if the text is damaged, or for another key. */
     open: (direction: Direction, text: string): unknown => {
       try {
-        const bytes = Buffer.from(text, 'base64url');
-        const opening = createDecipheriv(cipher, keyFor(direction), bytes.subarray(0, ivBytes), {
-          authTagLength,
-        });
-        opening.setAuthTag(bytes.subarray(-authTagLength));
-        const packed = Buffer.concat([
-          opening.update(bytes.subarray(ivBytes, -authTagLength)),
-          opening.final(),
-        ]);
+        const packed = unseal(Buffer.from(text, 'base64url'), keyFor(direction));
         return parseJson(gunzipSync(packed, { maxOutputLength }).toString());
       } catch {
         return undefined;

@@ -1,24 +1,20 @@
 /** One acting agent per host: a lock on <runtime>/agent.lock. */
-import {
-  closeSync,
-  constants,
-  ftruncateSync,
-  mkdirSync,
-  openSync,
-  readFileSync,
-  writeFileSync,
-  writeSync,
-} from 'node:fs';
+
+import { closeSync, constants, ftruncateSync, mkdirSync, openSync, writeFileSync, writeSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { isFields, parseJson } from '../../lib/json.ts';
 import type { Paths } from '../../model/config.ts';
 import { OperatorError } from '../../model/errors.ts';
 import { fileError } from '../files/errors.ts';
+import { textOrEmpty } from '../files/text.ts';
 import { tryLock } from '../native/flock.ts';
+import { isAlive } from '../processes/alive.ts';
 
 export interface Lock {
   release(): void;
 }
+
+const lockOf = (release: () => void): Lock & Disposable => ({ release, [Symbol.dispose]: release });
 
 /** The process that holds a lock. Only its pid is known until it has written its note. */
 export interface Holder {
@@ -28,21 +24,13 @@ export interface Holder {
   readonly config?: string;
 }
 
-const textOf = (path: string): string => {
-  try {
-    return readFileSync(path, 'utf8').trim();
-  } catch {
-    return '';
-  }
-};
-
 /** The lock file holds only the pid. The rest is in a file beside it. */
 const notePath = (path: string): string => `${path}.holder`;
 
 const holderOf = (path: string): Holder | undefined => {
-  const pid = Number(textOf(path));
+  const pid = Number(textOrEmpty(path));
   if (!Number.isInteger(pid) || pid <= 0) return undefined;
-  const note = parseJson(textOf(notePath(path)));
+  const note = parseJson(textOrEmpty(notePath(path)));
   if (!isFields(note) || note['pid'] !== pid) return { pid };
   return { pid, command: String(note['command']), config: String(note['config']) };
 };
@@ -64,7 +52,7 @@ const openLock = (path: string): number => {
  * `path` is a real path. If another agent holds the lock, throws an OperatorError (`tempfail`) that names the holder. The
  * file stays after the release: removing it would let two agents lock two different files of the same name.
  */
-export const acquireLock = (path: string): Lock => {
+export const acquireLock = (path: string): Lock & Disposable => {
   const fd = openLock(path);
   if (!tryLock(fd)) {
     closeSync(fd);
@@ -78,13 +66,11 @@ export const acquireLock = (path: string): Lock => {
   ftruncateSync(fd);
   writeSync(fd, `${process.pid}\n`, 0);
   let isHeld = true;
-  return {
-    release: () => {
-      // After the first release, the descriptor may belong to another file.
-      if (isHeld) closeSync(fd);
-      isHeld = false;
-    },
-  };
+  return lockOf(() => {
+    // After the first release, the descriptor may belong to another file.
+    if (isHeld) closeSync(fd);
+    isHeld = false;
+  });
 };
 
 /** Takes the lock for an instant to find out, so it is not for a lock whose taker gives up for long. */
@@ -98,7 +84,7 @@ export const isLocked = (path: string): boolean => {
 export const agentLock = ({ runtime }: Pick<Paths, 'runtime'>): string => join(runtime, 'agent.lock');
 
 /** Takes the lock of the one agent that may act, and records the holder. `command`: such as `agent run`. */
-export const lockAgent = (paths: Pick<Paths, 'runtime' | 'config'>, command: string): Lock => {
+export const lockAgent = (paths: Pick<Paths, 'runtime' | 'config'>, command: string): Lock & Disposable => {
   const path = agentLock(paths);
   const lock = acquireLock(path);
   const note = (text: string): void => {
@@ -109,20 +95,10 @@ export const lockAgent = (paths: Pick<Paths, 'runtime' | 'config'>, command: str
     }
   };
   note(`${JSON.stringify({ pid: process.pid, command, config: resolve(paths.config) })}\n`);
-  return {
-    release: () => {
-      note('');
-      lock.release();
-    },
-  };
-};
-
-const isAlive = (pid: number): boolean => {
-  try {
-    return process.kill(pid, 0);
-  } catch (error) {
-    return isFields(error) && error['code'] === 'EPERM';
-  }
+  return lockOf(() => {
+    note('');
+    lock.release();
+  });
 };
 
 /** The agent that acts now. The lock is not tried, because that could refuse an agent that is just starting. */

@@ -1,21 +1,16 @@
 /** Reads the facts of a Linux host: its sizes from the kernel, its identities from the system's files. */
-import { readFileSync } from 'node:fs';
+
 import { readFile } from 'node:fs/promises';
 import { availableParallelism, hostname, totalmem } from 'node:os';
 import { join } from 'node:path';
 import type { HostFacts } from '../../model/host.ts';
+import { textOrEmpty } from '../files/text.ts';
 import type { Machine } from './port.ts';
 
 const textOf = async (path: string): Promise<string> => (await readFile(path, 'utf8').catch(() => '')).trim();
 
 /** Reads /proc or /sys synchronously: they never wait for a disk. */
-const kernelText = (path: string): string => {
-  try {
-    return readFileSync(path, 'utf8').trim();
-  } catch {
-    return '';
-  }
-};
+const kernelText = (path: string): string => textOrEmpty(path).trim();
 
 /** The mount point, and each folder below it down to `own`. */
 const upwards = (mount: string, own: string): readonly string[] => {

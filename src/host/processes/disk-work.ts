@@ -1,17 +1,13 @@
 /** Tells a program that is slow from one that stands still, by what it reads and writes. */
-import { readdirSync, readFileSync } from 'node:fs';
+
+import { readdirSync } from 'node:fs';
+import { textOrEmpty } from '../files/text.ts';
 
 /** Less than this is a log that grows, and no progress. */
 const leastBytes = 4 * 1024 ** 2;
 
 /** A process may end at any moment. */
-const textOf = (pid: number, file: string): string => {
-  try {
-    return readFileSync(`/proc/${pid}/${file}`, 'latin1');
-  } catch {
-    return '';
-  }
-};
+const textOf = (pid: number, file: string): string => textOrEmpty(`/proc/${pid}/${file}`);
 
 /** The second field of `stat` is the program's name, which may have spaces. */
 const parentOf = (pid: number): number => Number(/.*\) \S (\d+)/s.exec(textOf(pid, 'stat'))?.[1]);

@@ -1,4 +1,5 @@
 /** Starts a command in a process group of its own, which the warden ends if this process dies. */
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import {
   accessSync,
@@ -12,6 +13,7 @@ import {
 import { userInfo } from 'node:os';
 import { resolve } from 'node:path';
 import { OperatorError } from '../../model/errors.ts';
+import { textOrEmpty } from '../files/text.ts';
 import { baseEnvironment, killGroup } from './child.ts';
 import { announce, announcing, guard, mark, release, wardenPipe } from './warden.ts';
 
@@ -187,13 +189,9 @@ export const endGroup = (child: Pick<ChildProcess, 'pid'>): void => {
 };
 
 const runsIn = (group: number, pid: string): boolean => {
-  try {
-    const stat = readFileSync(`/proc/${pid}/stat`, 'latin1');
-    const [state, , itsGroup] = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-    return state !== 'Z' && Number(itsGroup) === group;
-  } catch {
-    return false;
-  }
+  const stat = textOrEmpty(`/proc/${pid}/stat`);
+  const [state, , itsGroup] = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+  return state !== 'Z' && Number(itsGroup) === group;
 };
 
 /** Whether a process of the group still runs. Zombies do not count where /proc tells them apart: they may never be reaped. */

@@ -7,7 +7,7 @@ import type { Connection, ConnectionOptions, TypeCastField } from 'mysql2/promis
 import { DeadlineExceeded, withDeadline } from '../../lib/deadline.ts';
 import { adminClientAddress, adminLoginPath, adminUser, parseAdminLogin } from '../../model/admin-port.ts';
 import type { CallContext } from '../../model/call.ts';
-import { ProviderError } from '../../model/errors.ts';
+import { hasFault, ProviderError } from '../../model/errors.ts';
 import { withoutTimeouts } from '../../model/mysql-session.ts';
 import { hasSecret, Secret, type Text } from '../../model/secret.ts';
 import type { Clock } from '../clock/port.ts';
@@ -73,9 +73,6 @@ const logIn = async (
     throw connectError(endpoint, error);
   });
 };
-
-const hasFault = (error: unknown, fault: ProviderError['fault']): boolean =>
-  error instanceof ProviderError && error.fault === fault;
 
 const logInByAdminPort = async (
   socket: string,

@@ -1,29 +1,43 @@
 /** Reads target groups and their load balancers, in AWS's own fields. */
+
 import type { AwsSource } from './client.ts';
+import { send } from './send.ts';
 
 type Attribute = { readonly Key?: string | undefined; readonly Value?: string | undefined };
 
 const byKey = (attributes: readonly Attribute[] = []): { readonly [key: string]: string | undefined } =>
   Object.fromEntries(attributes.map(({ Key, Value }) => [Key, Value]));
 
-const readTargetGroup = async ({ clients, call }: AwsSource, TargetGroupArn: string) => {
-  const { sdk, elb } = await clients.review();
-  const { TargetGroups } = await call('elasticloadbalancing:DescribeTargetGroups', (abortSignal) =>
-    elb.send(new sdk.DescribeTargetGroupsCommand({ TargetGroupArns: [TargetGroupArn] }), { abortSignal }),
+const readTargetGroup = async (source: AwsSource, TargetGroupArn: string) => {
+  const { sdk, elb } = await source.clients.review();
+  const { TargetGroups } = await send(
+    source,
+    'elasticloadbalancing:DescribeTargetGroups',
+    elb,
+    new sdk.DescribeTargetGroupsCommand({ TargetGroupArns: [TargetGroupArn] }),
   );
-  const { Attributes } = await call('elasticloadbalancing:DescribeTargetGroupAttributes', (abortSignal) =>
-    elb.send(new sdk.DescribeTargetGroupAttributesCommand({ TargetGroupArn }), { abortSignal }),
+  const { Attributes } = await send(
+    source,
+    'elasticloadbalancing:DescribeTargetGroupAttributes',
+    elb,
+    new sdk.DescribeTargetGroupAttributesCommand({ TargetGroupArn }),
   );
   return { ...TargetGroups?.[0], attributes: byKey(Attributes) };
 };
 
-const readBalancer = async ({ clients, call }: AwsSource, LoadBalancerArn: string) => {
-  const { sdk, elb } = await clients.review();
-  const { LoadBalancers } = await call('elasticloadbalancing:DescribeLoadBalancers', (abortSignal) =>
-    elb.send(new sdk.DescribeLoadBalancersCommand({ LoadBalancerArns: [LoadBalancerArn] }), { abortSignal }),
+const readBalancer = async (source: AwsSource, LoadBalancerArn: string) => {
+  const { sdk, elb } = await source.clients.review();
+  const { LoadBalancers } = await send(
+    source,
+    'elasticloadbalancing:DescribeLoadBalancers',
+    elb,
+    new sdk.DescribeLoadBalancersCommand({ LoadBalancerArns: [LoadBalancerArn] }),
   );
-  const { Attributes } = await call('elasticloadbalancing:DescribeLoadBalancerAttributes', (abortSignal) =>
-    elb.send(new sdk.DescribeLoadBalancerAttributesCommand({ LoadBalancerArn }), { abortSignal }),
+  const { Attributes } = await send(
+    source,
+    'elasticloadbalancing:DescribeLoadBalancerAttributes',
+    elb,
+    new sdk.DescribeLoadBalancerAttributesCommand({ LoadBalancerArn }),
   );
   return { ...LoadBalancers?.[0], attributes: byKey(Attributes) };
 };

@@ -122,17 +122,12 @@ export const createAws = (env: Environment = process.env): Aws => {
   // Otherwise the SDK's credential provider would fall back to IMDSv1 when a token is refused.
   process.env.AWS_EC2_METADATA_V1_DISABLED = 'true';
   const regions = new Map<string, AwsClients>();
-  const clientsIn = (region: string): AwsClients => {
-    const clients = regions.get(region) ?? build(region, env);
-    regions.set(region, clients);
-    return clients;
-  };
   return {
     source(wanted, left) {
       const region = regionOf(wanted, env);
       const endpoint = (action: IamAction | OwnRoleAction): string => endpointOf(action, region, env);
       return {
-        clients: clientsIn(region),
+        clients: regions.getOrInsertComputed(region, () => build(region, env)),
         where: (action) => `${action} at ${endpoint(action)}`,
         async call(action, run) {
           const ctx = left();

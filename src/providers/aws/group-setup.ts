@@ -1,45 +1,43 @@
 /** Reads how an Auto Scaling group is set up, in AWS's own fields. Each part needs its own permission. */
+
 import { ProviderError } from '../../model/errors.ts';
 import type { AwsSource } from './client.ts';
+import { send } from './send.ts';
 
-export const readGroupSetup = async ({ clients, call, where }: AwsSource, name: string) => {
-  const { sdk, autoScaling } = await clients.review();
+export const readGroupSetup = async (source: AwsSource, name: string) => {
+  const { sdk, autoScaling } = await source.clients.review();
   const action = 'autoscaling:DescribeAutoScalingGroups';
   const command = new sdk.DescribeAutoScalingGroupsCommand({ AutoScalingGroupNames: [name] });
-  const answer = await call(action, (abortSignal) => autoScaling.send(command, { abortSignal }));
+  const answer = await send(source, action, autoScaling, command);
   const [group] = answer.AutoScalingGroups ?? [];
   if (group !== undefined) return group;
   throw new ProviderError(
     'not-found',
-    `${where(action)}: the answer lacks the group ${name}`,
+    `${source.where(action)}: the answer lacks the group ${name}`,
     'try it again',
   );
 };
 
 export type GroupSetup = Partial<Awaited<ReturnType<typeof readGroupSetup>>>;
 
-export const readHooks = async ({ clients, call }: AwsSource, { AutoScalingGroupName }: GroupSetup) => {
-  const { sdk, autoScaling } = await clients.review();
+export const readHooks = async (source: AwsSource, { AutoScalingGroupName }: GroupSetup) => {
+  const { sdk, autoScaling } = await source.clients.review();
   const command = new sdk.DescribeLifecycleHooksCommand({ AutoScalingGroupName });
-  const answer = await call('autoscaling:DescribeLifecycleHooks', (abortSignal) =>
-    autoScaling.send(command, { abortSignal }),
-  );
+  const answer = await send(source, 'autoscaling:DescribeLifecycleHooks', autoScaling, command);
   return answer.LifecycleHooks ?? [];
 };
 
 /** The newest instance refresh. AWS lists those of the last six weeks. */
-export const readRefresh = async ({ clients, call }: AwsSource, { AutoScalingGroupName }: GroupSetup) => {
-  const { sdk, autoScaling } = await clients.review();
+export const readRefresh = async (source: AwsSource, { AutoScalingGroupName }: GroupSetup) => {
+  const { sdk, autoScaling } = await source.clients.review();
   const command = new sdk.DescribeInstanceRefreshesCommand({ AutoScalingGroupName, MaxRecords: 1 });
-  const answer = await call('autoscaling:DescribeInstanceRefreshes', (abortSignal) =>
-    autoScaling.send(command, { abortSignal }),
-  );
+  const answer = await send(source, 'autoscaling:DescribeInstanceRefreshes', autoScaling, command);
   return answer.InstanceRefreshes?.[0];
 };
 
 /** The versions that the group launches from. None for a group with a launch configuration. */
-export const readTemplates = async ({ clients, call }: AwsSource, group: GroupSetup, resolves?: true) => {
-  const { sdk, ec2 } = await clients.review();
+export const readTemplates = async (source: AwsSource, group: GroupSetup, resolves?: true) => {
+  const { sdk, ec2 } = await source.clients.review();
   const mixed = group.MixedInstancesPolicy?.LaunchTemplate;
   const named = [
     group.LaunchTemplate,
@@ -55,21 +53,19 @@ export const readTemplates = async ({ clients, call }: AwsSource, group: GroupSe
       // The template may name a parameter of SSM instead of an image.
       ResolveAlias: resolves,
     });
-    return call('ec2:DescribeLaunchTemplateVersions', (abortSignal) => ec2.send(command, { abortSignal }));
+    return send(source, 'ec2:DescribeLaunchTemplateVersions', ec2, command);
   });
   return (await Promise.all(answers)).flatMap((answer) => answer.LaunchTemplateVersions ?? []);
 };
 
 /** The running instances, which may come from older templates. */
-export const readInstances = async ({ clients, call }: AwsSource, { Instances = [] }: GroupSetup) => {
+export const readInstances = async (source: AwsSource, { Instances = [] }: GroupSetup) => {
   if (Instances.length === 0) return [];
-  const { sdk, ec2 } = await clients.review();
+  const { sdk, ec2 } = await source.clients.review();
   const command = new sdk.DescribeInstancesCommand({
     InstanceIds: Instances.flatMap((one) => one.InstanceId ?? []),
   });
-  const { Reservations = [] } = await call('ec2:DescribeInstances', (abortSignal) =>
-    ec2.send(command, { abortSignal }),
-  );
+  const { Reservations = [] } = await send(source, 'ec2:DescribeInstances', ec2, command);
   return Reservations.flatMap((one) => one.Instances ?? []).filter(({ State }) => State?.Name === 'running');
 };
 

@@ -1,13 +1,15 @@
 /** Gets credentials that reach only pgBackRest's repositories: the host's role assumes itself, with a session policy. */
+
 import { posix } from 'node:path';
 import { budget } from '../../lib/deadline.ts';
 import type { CallContext } from '../../model/call.ts';
-import { ProviderError } from '../../model/errors.ts';
+import { hasFault, ProviderError } from '../../model/errors.ts';
 import { docPage } from '../../model/remedies.ts';
 import type { Repository } from '../../model/repository.ts';
 import type { CloudWatchDeps } from '../metrics/cloudwatch.ts';
 import { regionFinder } from '../secrets/region.ts';
 import { type Policy, policyFor } from './policy.ts';
+import { send } from './send.ts';
 
 export interface RepositoryCredentials {
   readonly accessKeyId: string;
@@ -42,8 +44,11 @@ export const repositoryCredentials = async (
   const left = budget(ctx, () => deps.clock.now().mono);
   const source = deps.aws.source(deps.region ?? (await regionFinder('role', deps, "host's")(left())), left);
   const { sdk, client } = await source.clients.sts();
-  const { Arn = '' } = await source.call('sts:GetCallerIdentity', (abortSignal) =>
-    client.send(new sdk.GetCallerIdentityCommand(), { abortSignal }),
+  const { Arn = '' } = await send(
+    source,
+    'sts:GetCallerIdentity',
+    client,
+    new sdk.GetCallerIdentityCommand(),
   );
   const [, partition, account, role] = /^arn:([^:]+):sts::(\d+):assumed-role\/([^/]+)\//.exec(Arn) ?? [];
   if (role === undefined) throw new ProviderError('invalid', `the agent is ${Arn}, which is no role`, remedy);
@@ -52,12 +57,12 @@ export const repositoryCredentials = async (
     RoleSessionName: 'hostkeel-backups',
     Policy: JSON.stringify(sessionPolicyFor(repositories, source.clients.region)),
   });
-  const { Credentials: given } = await source
-    .call('sts:AssumeRole', (abortSignal) => client.send(command, { abortSignal }))
-    .catch((error: unknown) => {
-      if (!(error instanceof ProviderError) || error.fault !== 'denied') throw error;
+  const { Credentials: given } = await send(source, 'sts:AssumeRole', client, command).catch(
+    (error: unknown) => {
+      if (!hasFault(error, 'denied')) throw error;
       throw new ProviderError('denied', `the role ${role} may not assume itself`, remedy, { cause: error });
-    });
+    },
+  );
   const { AccessKeyId, SecretAccessKey, SessionToken, Expiration } = given ?? {};
   if (!AccessKeyId || !SecretAccessKey || !SessionToken || !Expiration)
     throw new ProviderError('invalid', `${source.where('sts:AssumeRole')} gave no credentials`, remedy);

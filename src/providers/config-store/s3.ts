@@ -1,8 +1,10 @@
 /** The stored configuration in one object of a versioned bucket, which is written only if it is unchanged. */
+
 import { ProviderError } from '../../model/errors.ts';
 import type { ConfigVersion } from '../../model/stored-config.ts';
 import type { AwsSource } from '../aws/client.ts';
 import { undefinedOn } from '../aws/errors.ts';
+import { send } from '../aws/send.ts';
 import type { ConfigStore } from './port.ts';
 
 /** A host's copy holds two versions, and a daemon parses them beside its lease. */
@@ -23,8 +25,11 @@ export const s3ConfigStore = (store: string, Bucket: string, Key: string, source
   /** A listing shows an absent object as such. GetObject would be denied without the right to list the whole bucket. */
   const list = async (MaxKeys: number) => {
     const { sdk, client } = await source.clients.s3();
-    const { Versions = [] } = await source.call('s3:ListBucketVersions', (abortSignal) =>
-      client.send(new sdk.ListObjectVersionsCommand({ Bucket, Prefix: Key, MaxKeys }), { abortSignal }),
+    const { Versions = [] } = await send(
+      source,
+      's3:ListBucketVersions',
+      client,
+      new sdk.ListObjectVersionsCommand({ Bucket, Prefix: Key, MaxKeys }),
     );
     return Versions.filter((one) => one.Key === Key);
   };

@@ -2,12 +2,14 @@
  * The stored configuration in one SSM parameter. PutParameter has no condition, so a writer appends the number that it expects its
  * version to get. A version with another number has lost a race, and readers skip it.
  */
+
 import { sha256 } from '../../lib/sha256.ts';
 import { ProviderError } from '../../model/errors.ts';
 import type { ConfigVersion } from '../../model/stored-config.ts';
 import type { AwsSource } from '../aws/client.ts';
 import { undefinedOn } from '../aws/errors.ts';
 import { allPages } from '../aws/pages.ts';
+import { send } from '../aws/send.ts';
 import type { ConfigStore } from './port.ts';
 
 interface Parameter {
@@ -81,9 +83,7 @@ export const ssmConfigStore = (store: string, Name: string, source: AwsSource): 
         Tier: 'Intelligent-Tiering',
         Overwrite: true,
       });
-      const { Version } = await source.call('ssm:PutParameter', (abortSignal) =>
-        client.send(command, { abortSignal }),
-      );
+      const { Version } = await send(source, 'ssm:PutParameter', client, command);
       const id = String(expected);
       // The SDK repeats a request whose answer was lost.
       const isStored =

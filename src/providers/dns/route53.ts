@@ -1,7 +1,9 @@
 /** A hosted zone of Route 53. A batch of changes is atomic, and a DELETE must name the present values. */
+
 import type { CallContext } from '../../model/call.ts';
 import type { DnsName, RecordSet } from '../../model/dns.ts';
 import type { Aws } from '../aws/client.ts';
+import { send } from '../aws/send.ts';
 import type { Dns } from './port.ts';
 
 /** The page size: more than a name has record types. Only routed sets can exceed it, and finding one of those is enough. */
@@ -25,12 +27,10 @@ export const route53 = (aws: Aws): Dns => {
     part: { StartRecordName?: string; MaxItems: number },
     ctx: CallContext,
   ) => {
-    const { clients, call } = aws.source(region, () => ctx);
-    const { sdk, client } = await clients.route53();
+    const source = aws.source(region, () => ctx);
+    const { sdk, client } = await source.clients.route53();
     const command = new sdk.ListResourceRecordSetsCommand({ HostedZoneId: zone, ...part });
-    const answer = await call('route53:ListResourceRecordSets', (abortSignal) =>
-      client.send(command, { abortSignal }),
-    );
+    const answer = await send(source, 'route53:ListResourceRecordSets', client, command);
     return answer.ResourceRecordSets ?? [];
   };
   return {
@@ -48,14 +48,14 @@ export const route53 = (aws: Aws): Dns => {
         })),
 
     async swap({ zone, name, region }, { from, to }, ctx) {
-      const { clients, call } = aws.source(region, () => ctx);
-      const { sdk, client } = await clients.route53();
+      const source = aws.source(region, () => ctx);
+      const { sdk, client } = await source.clients.route53();
       const Changes = [...from.map(changeOf('DELETE', name)), ...to.map(changeOf('CREATE', name))];
       const command = new sdk.ChangeResourceRecordSetsCommand({
         HostedZoneId: zone,
         ChangeBatch: { Changes },
       });
-      return call('route53:ChangeResourceRecordSets', async (abortSignal) => {
+      return source.call('route53:ChangeResourceRecordSets', async (abortSignal) => {
         try {
           await client.send(command, { abortSignal });
           return {};

@@ -1,4 +1,5 @@
 /** Sends datapoints to CloudWatch, in the host's own region. */
+
 import type { Clock } from '../../host/clock/port.ts';
 import type { Http } from '../../host/http/port.ts';
 import { budget } from '../../lib/deadline.ts';
@@ -6,6 +7,7 @@ import type { CallContext } from '../../model/call.ts';
 import type { Datapoints } from '../../model/cloudwatch.ts';
 import type { Aws } from '../aws/client.ts';
 import type { Environment } from '../aws/endpoint.ts';
+import { send } from '../aws/send.ts';
 import { regionFinder } from '../secrets/region.ts';
 
 export interface CloudWatchDeps {
@@ -37,5 +39,5 @@ export const putMetrics = async (
       Value: value,
     })),
   });
-  await source.call('cloudwatch:PutMetricData', (abortSignal) => client.send(command, { abortSignal }));
+  await send(source, 'cloudwatch:PutMetricData', client, command);
 };

@@ -1,7 +1,9 @@
 /** Publishes a notification to an SNS topic, in the topic's own region. */
+
 import type { CallContext } from '../../model/call.ts';
 import type { Notification } from '../../model/notification.ts';
 import type { Aws } from '../aws/client.ts';
+import { send } from '../aws/send.ts';
 
 /** SNS refuses a subject with a control character, or with 100 characters. */
 const subjectOf = (text: string): string => {
@@ -31,5 +33,5 @@ export const publish = async (
     // By the id alone, SNS would drop the end of a short alert as a repetition.
     ...(topic.endsWith('.fifo') && { MessageGroupId: cluster, MessageDeduplicationId: `${id}-${status}` }),
   });
-  await source.call('sns:Publish', (abortSignal) => client.send(command, { abortSignal }));
+  await send(source, 'sns:Publish', client, command);
 };

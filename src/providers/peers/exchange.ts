@@ -1,5 +1,7 @@
 /** The format of a signed request to `/peer` and of its encrypted answer (the trust rule in docs/internals/protocol.md). */
-import { createCipheriv, createDecipheriv, createHmac, randomBytes } from 'node:crypto';
+
+import { createHmac, randomBytes } from 'node:crypto';
+import { seal, unseal } from '../../host/sealed.ts';
 import type { SecretBundle } from '../../model/secret.ts';
 import { isSame, peerKeysOf } from './sign.ts';
 
@@ -33,22 +35,9 @@ export interface VerifiedRequest extends PeerRequest {
 const mac = (use: 'request' | 'answer', { query, asker, challenge, to }: PeerRequest, key: string): Buffer =>
   createHmac('sha256', key).update(`hostkeel/${use}/2\n${asker}\n${challenge}\n${query}\n${to}`).digest();
 
-const cipher = 'aes-256-gcm';
-const ivBytes = 12;
-const authTagLength = 16;
-
-const seal = (body: string, key: Buffer): string => {
-  const iv = randomBytes(ivBytes);
-  const sealing = createCipheriv(cipher, key, iv, { authTagLength });
-  return Buffer.concat([iv, sealing.update(body), sealing.final(), sealing.getAuthTag()]).toString('base64');
-};
-
 const open = (sealed: Buffer, key: Buffer): string | undefined => {
   try {
-    const opening = createDecipheriv(cipher, key, sealed.subarray(0, ivBytes), { authTagLength });
-    opening.setAuthTag(sealed.subarray(-authTagLength));
-    const body = opening.update(sealed.subarray(ivBytes, -authTagLength));
-    return Buffer.concat([body, opening.final()]).toString();
+    return unseal(sealed, key).toString();
   } catch {
     return undefined;
   }
@@ -80,7 +69,7 @@ export const verifyRequest = (
   });
   return key === undefined
     ? undefined
-    : { ...request, seal: (body) => seal(body, mac('answer', request, key)) };
+    : { ...request, seal: (body) => seal(Buffer.from(body), mac('answer', request, key)).toString('base64') };
 };
 
 /** Undefined if the answer was changed, or was made for another request or with another key. */

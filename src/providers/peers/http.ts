@@ -1,4 +1,5 @@
 /** Queries the other members' agents in parallel, so that one that does not answer does not affect the other answers. */
+import { codeOf } from '../../host/files/errors.ts';
 import type { Http, HttpAnswer } from '../../host/http/port.ts';
 import { budget, DeadlineExceeded, withDeadline } from '../../lib/deadline.ts';
 import { runningMs } from '../../lib/running.ts';
@@ -114,11 +115,8 @@ const goneMs = 30;
 /** The errors for a host without power, once ARP has given up. A host that refuses the connection is up. */
 const absent = new Set(['EHOSTUNREACH', 'EHOSTDOWN', 'ENETUNREACH']);
 
-const codeOf = ({ cause }: ProviderError): string =>
-  cause instanceof Error && 'code' in cause ? String(cause.code) : '';
-
 const isUnreachable = (error: ProviderError): boolean =>
-  error.fault === 'timeout' || absent.has(codeOf(error));
+  error.fault === 'timeout' || absent.has(codeOf(error.cause));
 
 /** Rejects only if the caller aborts. A peer that does not answer gets a `because` instead of a status. */
 export const createHttpPeers = ({ http, port, asker = newAsker() }: HttpPeersOptions): Peers => {
@@ -141,7 +139,7 @@ export const createHttpPeers = ({ http, port, asker = newAsker() }: HttpPeersOpt
       const { misses = 0, since = runningMs() } = unanswered.get(instance) ?? {};
       if (silence) unanswered.set(instance, { misses: misses + 1, since });
       else unanswered.delete(instance);
-      const isRefused = codeOf(error) === 'ECONNREFUSED';
+      const isRefused = codeOf(error.cause) === 'ECONNREFUSED';
       return {
         instance,
         address,

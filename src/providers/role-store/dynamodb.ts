@@ -1,10 +1,12 @@
 /** The role store in a DynamoDB table (partition key `pk`: the prefix, sort key `sk`: the key): strongly consistent reads. */
+
 import { budget } from '../../lib/deadline.ts';
 import type { CallContext } from '../../model/call.ts';
-import { ProviderError } from '../../model/errors.ts';
+import { hasFault, ProviderError } from '../../model/errors.ts';
 import { docPage } from '../../model/remedies.ts';
 import type { AwsSource } from '../aws/client.ts';
 import { allPages } from '../aws/pages.ts';
+import { send } from '../aws/send.ts';
 import { createOnly } from './create-only.ts';
 import { byKey, checkedKey, requireValue } from './key.ts';
 import type { RoleStore, StoreEntry } from './port.ts';
@@ -38,9 +40,7 @@ const get = async (source: AwsSource, options: DynamoOptions, key: string): Prom
     Key: { pk: { S: options.prefix }, sk: { S: checkedKey(key) } },
     ConsistentRead: true,
   });
-  const answer = await source.call('dynamodb:GetItem', (abortSignal) =>
-    client.send(command, { abortSignal }),
-  );
+  const answer = await send(source, 'dynamodb:GetItem', client, command);
   return answer.Item === undefined ? undefined : requireValue(key, answer.Item.value?.S);
 };
 
@@ -56,7 +56,7 @@ const list = async (source: AwsSource, options: DynamoOptions): Promise<readonly
       ConsistentRead: true,
       ...(token === undefined ? {} : { ExclusiveStartKey: JSON.parse(token) }),
     });
-    const answer = await source.call(action, (abortSignal) => client.send(command, { abortSignal }));
+    const answer = await send(source, action, client, command);
     const last = answer.LastEvaluatedKey;
     return { items: answer.Items ?? [], next: last === undefined ? undefined : JSON.stringify(last) };
   });
@@ -68,7 +68,7 @@ const withTable = async <T>(table: string, answer: Promise<T>): Promise<T> => {
   try {
     return await answer;
   } catch (error) {
-    if (!(error instanceof ProviderError) || error.fault !== 'not-found') throw error;
+    if (!hasFault(error, 'not-found')) throw error;
     throw new ProviderError(
       'not-found',
       `${error.message}; the table ${table} has to be created, with partition key pk and sort key sk`,

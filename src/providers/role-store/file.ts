@@ -5,6 +5,7 @@ import { link, mkdir, readdir, readFile, unlink, writeFile } from 'node:fs/promi
 import { dirname, join, relative } from 'node:path';
 import { syncDirectory } from '../../host/files/atomic.ts';
 import { codeOf, ignoreMissing } from '../../host/files/errors.ts';
+import { isAlive } from '../../host/processes/alive.ts';
 import type { CallContext } from '../../model/call.ts';
 import { ProviderError } from '../../model/errors.ts';
 import { bounded } from '../bounded.ts';
@@ -57,15 +58,6 @@ const linkTo = async (draft: string, path: string): Promise<'created' | 'exists'
     if (codeOf(error) === 'EEXIST') return 'exists';
     await unlink(draft);
     throw error;
-  }
-};
-
-const isAlive = (pid: number): boolean => {
-  try {
-    process.kill(pid, 0);
-    return true;
-  } catch (error) {
-    return codeOf(error) !== 'ESRCH';
   }
 };
 

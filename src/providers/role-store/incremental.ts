@@ -5,7 +5,7 @@
  */
 import { batches } from '../../lib/batches.ts';
 import type { CallContext } from '../../model/call.ts';
-import { ProviderError } from '../../model/errors.ts';
+import { hasFault, ProviderError } from '../../model/errors.ts';
 import { allPages, type Page } from '../aws/pages.ts';
 import type { RecordCopy } from './copy.ts';
 import { byKey } from './key.ts';
@@ -31,9 +31,6 @@ const deniedMs = 60_000;
 
 /** A record with fewer entries is read whole, although this host has a copy. */
 const longRecord = 100;
-
-const hasFault = (error: unknown, fault: ProviderError['fault']): boolean =>
-  error instanceof ProviderError && error.fault === fault;
 
 /** Names reserved in each reading for less likely keys. */
 const spareNames = 2;

@@ -2,9 +2,11 @@
  * Access to all records of a cluster in SSM, for compaction. It is paced, because running clusters share the account's rate
  * limits.
  */
+
 import type { Clock } from '../../host/clock/port.ts';
 import type { AwsSource } from '../aws/client.ts';
 import { allPages } from '../aws/pages.ts';
+import { send } from '../aws/send.ts';
 import { trialsFolder } from '../config-store/trials.ts';
 import type { Records } from './compaction.ts';
 import { checkedKey } from './key.ts';
@@ -36,7 +38,7 @@ export const ssmRecords = ({ path, source, clock, signal }: SsmRecordsOptions): 
       for (const { key: name, value } of found) {
         const [, incarnation, key] = /^([^/]+)\/(.+)$/.exec(name) ?? [];
         if (incarnation === undefined || key === undefined || incarnation === trialsFolder) continue;
-        records.set(incarnation, (records.get(incarnation) ?? new Map()).set(key, value));
+        records.getOrInsert(incarnation, new Map()).set(key, value);
       }
       const entriesOf = (name: string) =>
         [...(records.get(name) ?? [])].map(([key, value]) => ({ key, value }));
@@ -53,7 +55,7 @@ export const ssmRecords = ({ path, source, clock, signal }: SsmRecordsOptions): 
       const command = new sdk.DeleteParametersCommand({
         Names: keys.map((key) => `${path}/${incarnation}/${checkedKey(key)}`),
       });
-      await source.call('ssm:DeleteParameters', (abortSignal) => client.send(command, { abortSignal }));
+      await send(source, 'ssm:DeleteParameters', client, command);
     },
   };
 };

@@ -1,4 +1,5 @@
 /** The role store in SSM parameters: PutParameter without Overwrite is an atomic create. */
+
 import type { Clock } from '../../host/clock/port.ts';
 import { budget } from '../../lib/deadline.ts';
 import type { CallContext } from '../../model/call.ts';
@@ -6,6 +7,7 @@ import { ProviderError } from '../../model/errors.ts';
 import { roleKeys } from '../../model/roles.ts';
 import type { Aws, AwsSource } from '../aws/client.ts';
 import { nameOf } from '../aws/errors.ts';
+import { send } from '../aws/send.ts';
 import type { RecordCopy } from './copy.ts';
 import { createOnly } from './create-only.ts';
 import { IncrementalReader, pageSize, type RecordQueries } from './incremental.ts';
@@ -94,9 +96,7 @@ export const queriesOf = (source: AwsSource, prefix: string): RecordQueries => {
         MaxResults: pageSize,
         NextToken: token,
       });
-      const answer = await source.call('ssm:GetParametersByPath', (abortSignal) =>
-        client.send(command, { abortSignal }),
-      );
+      const answer = await send(source, 'ssm:GetParametersByPath', client, command);
       return { items: entriesOf(answer.Parameters), next: answer.NextToken };
     },
     named: async (keys) => {
@@ -104,9 +104,7 @@ export const queriesOf = (source: AwsSource, prefix: string): RecordQueries => {
       const command = new sdk.GetParametersCommand({
         Names: keys.map((key) => `${prefix}/${checkedKey(key)}`),
       });
-      const answer = await source.call('ssm:GetParameters', (abortSignal) =>
-        client.send(command, { abortSignal }),
-      );
+      const answer = await send(source, 'ssm:GetParameters', client, command);
       return entriesOf(answer.Parameters);
     },
   };

@@ -1,10 +1,12 @@
 /** Credentials from AWS Secrets Manager. */
+
 import type { Clock } from '../../host/clock/port.ts';
 import { budget } from '../../lib/deadline.ts';
 import type { CallContext } from '../../model/call.ts';
 import { ProviderError } from '../../model/errors.ts';
 import type { SecretBundle } from '../../model/secret.ts';
 import type { Aws, AwsSource } from '../aws/client.ts';
+import { send } from '../aws/send.ts';
 import { parseBundle } from './parse.ts';
 import type { Secrets } from './port.ts';
 
@@ -25,7 +27,7 @@ export const readSecret = async (secret: string, source: AwsSource) => {
   const { sdk, client } = await source.clients.secretsManager();
   // Always name the stage: without it, the call may return an older version.
   const command = new sdk.GetSecretValueCommand({ SecretId: secret, VersionStage: 'AWSCURRENT' });
-  const answer = await source.call(action, (abortSignal) => client.send(command, { abortSignal }));
+  const answer = await send(source, action, client, command);
   const text =
     answer.SecretString ?? (answer.SecretBinary && Buffer.from(answer.SecretBinary).toString('utf8'));
   if (text === undefined || answer.VersionId === undefined)

@@ -1,4 +1,5 @@
 /** Rewrites the secret for an operator. No daemon loads this, and the hosts' policy does not allow it. */
+
 import { randomUUID } from 'node:crypto';
 import { readFile, realpath, stat } from 'node:fs/promises';
 import { replaceFile } from '../../host/files/atomic.ts';
@@ -6,6 +7,7 @@ import { reveal } from '../../host/reveal.ts';
 import { OperatorError } from '../../model/errors.ts';
 import { Secret } from '../../model/secret.ts';
 import type { AwsSource } from '../aws/client.ts';
+import { send } from '../aws/send.ts';
 import { readSecret } from './aws.ts';
 
 export interface SecretEditor {
@@ -42,9 +44,7 @@ export const awsEditor = (SecretId: string, source: AwsSource): SecretEditor => 
       MoveToVersionId,
       RemoveFromVersionId,
     });
-    await source.call('secretsmanager:UpdateSecretVersionStage', (abortSignal) =>
-      client.send(command, { abortSignal }),
-    );
+    await send(source, 'secretsmanager:UpdateSecretVersionStage', client, command);
   };
   return {
     read,
@@ -57,9 +57,7 @@ export const awsEditor = (SecretId: string, source: AwsSource): SecretEditor => 
         ClientRequestToken: version,
         VersionStages: ['hostkeel'],
       });
-      await source.call('secretsmanager:PutSecretValue', (abortSignal) =>
-        client.send(command, { abortSignal }),
-      );
+      await send(source, 'secretsmanager:PutSecretValue', client, command);
       // AWS deletes old versions that have no label. Terraform would then write its version again, over all keys.
       if (before.version.startsWith('terraform-')) await label(before.version, before.version);
       await label('AWSCURRENT', version, before.version).catch(async (error: unknown) => {

@@ -2,11 +2,13 @@
  * Finds and resizes EBS volumes. EBS allows four modifications in 24 hours, each after the last has completed. Only EBS knows
  * of all of them, so its refusal is what enforces that.
  */
+
 import { OperatorError, ProviderError } from '../../model/errors.ts';
 import { type Disk, volumeTag } from '../../model/volume.ts';
 import type { Aws } from '../aws/client.ts';
 import type { Volume } from '../aws/clients/ebs.ts';
 import { nameOf } from '../aws/errors.ts';
+import { send } from '../aws/send.ts';
 import type { CloudVolumes } from './port.ts';
 
 const largestGib: { readonly [type: string]: number } = {
@@ -44,9 +46,7 @@ export const ebs = (aws: Aws): CloudVolumes => ({
     const command = new sdk.DescribeVolumesCommand({
       Filters: [{ Name: 'attachment.instance-id', Values: [instance] }],
     });
-    const { Volumes = [] } = await source.call('ec2:DescribeVolumes', (abortSignal) =>
-      client.send(command, { abortSignal }),
-    );
+    const { Volumes = [] } = await send(source, 'ec2:DescribeVolumes', client, command);
     const { VolumeId: id, Size: sizeGib, VolumeType = '' } = Volumes.find((one) => isDisk(one, disk)) ?? {};
     const remedy = 'mount a gp3 volume there, without LVM or RAID, or take the path out of host.volumes';
     if (id === undefined || sizeGib === undefined)

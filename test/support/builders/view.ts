@@ -43,6 +43,8 @@ export const viewSample = (over: Partial<View> = {}): ToldView => {
       page: 'http://127.0.0.1:8700/',
     }),
     names: () => ({}),
+    instanceOf: (name) => name,
+    hasPeers: () => true,
     peerKey: () => peerKeyOf(bundle),
     wake: (because) => void woken.push(because),
     proved: () => undefined,
@@ -75,6 +77,7 @@ export const controlSample = (over: Partial<Control> = {}): ToldControl => {
     resume: async () => void calls.push(['resume']),
     drain: async (record) => void calls.push(['drain', record]),
     drained: () => true,
+    remove: () => Promise.reject(new Error('no removal is expected')),
     switchover: {
       ask: async (target, go) => {
         calls.push(['switchover', `${target ?? 'any'} ${go ? 'go' : 'plan'}`]);

@@ -83,6 +83,7 @@ const setUp = (over: Partial<DaemonDeps> = {}) => {
     service: {} as ServicePorts,
     roles: () => undefined,
     departs: async () => false,
+    remove: async () => ({ schema: 'hostkeel/remove/1', done: false, removals: [] }),
     notice: async () => undefined,
     launchImages: async () => [],
     keyOf: peerKeyOf,

@@ -1,5 +1,5 @@
 /** `agent sql --group`: runs this machine's client as a declared user, through a tunnel to a member. */
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtempDisposable, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Cloud } from '../../../fleet/port.ts';
@@ -10,7 +10,7 @@ import { needPlugin, withTunnel } from '../../../fleet/tunnel.ts';
 import { runAttached } from '../../../host/processes/attached.ts';
 import { reveal } from '../../../host/reveal.ts';
 import { isFields, parseJson } from '../../../lib/json.ts';
-import { type Exit, OperatorError, ProviderError } from '../../../model/errors.ts';
+import { type Exit, hasFault, OperatorError, ProviderError } from '../../../model/errors.ts';
 import { docPage } from '../../../model/remedies.ts';
 import type { Secret } from '../../../model/secret.ts';
 import type { SqlUser, SqlUsersReport } from '../../../model/sql-access.ts';
@@ -95,7 +95,7 @@ const passwordOf = async (
   if (provider !== 'aws-secrets-manager')
     return void say(`the password is in the hosts' file ${credentials}, so the client asks for it`);
   const secret = await cloud.secret(credentials).catch((error: unknown) => {
-    if (!(error instanceof ProviderError) || error.fault !== 'denied') throw error;
+    if (!hasFault(error, 'denied')) throw error;
   });
   if (secret === undefined)
     return void say(
@@ -123,18 +123,6 @@ const undeclaredUser = async (
   return password === undefined ? undefined : user;
 };
 
-/** The certificates are public. The folder keeps other users from replacing them. */
-const withAuthority = async <T>(pem: string, use: (file: string) => Promise<T>): Promise<T> => {
-  const folder = await mkdtemp(join(tmpdir(), 'hostkeel-sql-'));
-  try {
-    const file = join(folder, 'authority.pem');
-    await writeFile(file, pem);
-    return await use(file);
-  } finally {
-    await rm(folder, { recursive: true, force: true });
-  }
-};
-
 /** `more`: the client's own options. Returns its exit code. */
 export const sqlThroughTunnel = async (
   ctx: CommandContext,
@@ -155,14 +143,16 @@ export const sqlThroughTunnel = async (
   const password = await passwordOf(fleet.cloud, report, user, say);
   const statements = optionList(options, 'execute');
   const tunnel = { instance, address, port, profile: optionText(options, 'profile'), env, warn: say };
-  return withTunnel(fleet, tunnel, (localPort) =>
-    withAuthority(tls?.authority ?? '', (file) => {
-      const verified = canVerify(client, tls) ? 'verified by TLS' : 'not verified by TLS';
-      if (ctx.live) say(`${user.name} on ${host}, ${verified}`);
-      const login = { client, user, port: localPort, password, statements, env };
-      const call = clientCallOf({ ...login, tls: tls && { ...tls, file } });
-      ctx.signal.throwIfAborted();
-      return runAttached([...call.argv, ...more], call.env);
-    }),
-  );
+  // The certificates are public. The folder keeps other users from replacing them.
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'hostkeel-sql-'));
+  const file = join(folder.path, 'authority.pem');
+  await writeFile(file, tls?.authority ?? '');
+  return await withTunnel(fleet, tunnel, (localPort) => {
+    const verified = canVerify(client, tls) ? 'verified by TLS' : 'not verified by TLS';
+    if (ctx.live) say(`${user.name} on ${host}, ${verified}`);
+    const login = { client, user, port: localPort, password, statements, env };
+    const call = clientCallOf({ ...login, tls: tls && { ...tls, file } });
+    ctx.signal.throwIfAborted();
+    return runAttached([...call.argv, ...more], call.env);
+  });
 };

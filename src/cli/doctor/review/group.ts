@@ -1,14 +1,13 @@
 /** What is dangerous in an Auto Scaling group's own settings, its hooks and its refreshes. Pure. */
+
 import { heartbeatMs } from '../../../cluster/lifecycle/hook-wait.ts';
+import { shellWord } from '../../../lib/shell.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import type { GroupSetup, HookSetup, RefreshSetup } from '../../../providers/aws/group-setup.ts';
 import type { Review } from './review.ts';
 
-const shellQuoted = (text = ''): string =>
-  /^[\w./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
-
 const command = (verb: string, group: GroupSetup, options: string): string =>
-  `aws autoscaling ${verb} --auto-scaling-group-name ${shellQuoted(group.AutoScalingGroupName)} ${options}`;
+  `aws autoscaling ${verb} --auto-scaling-group-name ${shellWord(group.AutoScalingGroupName ?? '')} ${options}`;
 
 const update = (group: GroupSetup, options: string): string =>
   command('update-auto-scaling-group', group, options);
@@ -130,7 +129,7 @@ export const reviewHooks = (
     const remedy = command(
       'put-lifecycle-hook',
       group,
-      `--lifecycle-hook-name ${shellQuoted(name)} ${settings}`,
+      `--lifecycle-hook-name ${shellWord(name)} ${settings}`,
     );
     const hook = hooks.find(
       (one) => one.LifecycleHookName === name && one.LifecycleTransition === transition,

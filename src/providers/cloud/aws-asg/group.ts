@@ -5,6 +5,7 @@ import { ProviderError } from '../../../model/errors.ts';
 import type { AwsSource } from '../../aws/client.ts';
 import { badAnswer } from '../../aws/errors.ts';
 import { allPages } from '../../aws/pages.ts';
+import { send } from '../../aws/send.ts';
 import { uniquePart } from './lifecycle.ts';
 
 /** The groups that are the cluster: one by its name, or all that have these tags. */
@@ -51,7 +52,7 @@ const describe = async (source: AwsSource, asked?: Asked) => {
   const { sdk, client } = await source.clients.autoScaling();
   return allPages(source.where(action), async (token) => {
     const command = new sdk.DescribeAutoScalingGroupsCommand({ ...asked, MaxRecords: 100, NextToken: token });
-    const answer = await source.call(action, (abortSignal) => client.send(command, { abortSignal }));
+    const answer = await send(source, action, client, command);
     return { items: answer.AutoScalingGroups ?? [], next: answer.NextToken };
   });
 };
@@ -155,7 +156,7 @@ export const readGroupNames = async (
   const read = (InstanceIds: string[]) =>
     allPages(source.where(question), async (token) => {
       const command = new sdk.DescribeAutoScalingInstancesCommand({ InstanceIds, NextToken: token });
-      const answer = await source.call(question, (abortSignal) => client.send(command, { abortSignal }));
+      const answer = await send(source, question, client, command);
       return { items: answer.AutoScalingInstances ?? [], next: answer.NextToken };
     });
   const found = (await Promise.all(batches(ids, mostIds).map(read))).flat();

@@ -5,7 +5,7 @@ import type { Http } from '../../../host/http/port.ts';
 import { budget } from '../../../lib/deadline.ts';
 import type { CallContext } from '../../../model/call.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
-import { ProviderError } from '../../../model/errors.ts';
+import { hasFault, ProviderError } from '../../../model/errors.ts';
 import type { Identity } from '../../../model/membership.ts';
 import { reloadAgent } from '../../../model/remedies.ts';
 import type { Aws, AwsSource } from '../../aws/client.ts';
@@ -140,7 +140,7 @@ export const createAwsAsg = (options: AwsAsgOptions): Cloud => {
       const source = aws.source(identity.region, left);
       const { selection, reading } = await readOwnGroup(source, cluster, identity).catch(
         async (error: unknown) => {
-          if (error instanceof ProviderError && ['not-found', 'invalid'].includes(error.fault))
+          if (hasFault(error, 'not-found', 'invalid'))
             await refuseWarmed(metadata, identity.instance, left());
           throw error;
         },

@@ -1,19 +1,19 @@
 /** Reads the images from which a group launches new hosts, and the agent's release in each. */
+
 import { imageTagNames } from '../../../model/image-tags.ts';
 import type { AwsSource } from '../../aws/client.ts';
 import { readGroupSetup, readTemplates } from '../../aws/group-setup.ts';
+import { send } from '../../aws/send.ts';
 import type { LaunchImage } from '../port.ts';
 
-const releaseOf = async ({ clients, call }: AwsSource, id: string): Promise<string | undefined> => {
-  const { sdk, ec2 } = await clients.review();
+const releaseOf = async (source: AwsSource, id: string): Promise<string | undefined> => {
+  const { sdk, ec2 } = await source.clients.review();
   // By a filter, so that a deregistered image is no error.
   const command = new sdk.DescribeImagesCommand({
     Filters: [{ Name: 'image-id', Values: [id] }],
     IncludeDeprecated: true,
   });
-  const { Images = [] } = await call('ec2:DescribeImages', (abortSignal) =>
-    ec2.send(command, { abortSignal }),
-  );
+  const { Images = [] } = await send(source, 'ec2:DescribeImages', ec2, command);
   return Images.find(({ ImageId }) => ImageId === id)?.Tags?.find(({ Key }) => Key === imageTagNames.release)
     ?.Value;
 };

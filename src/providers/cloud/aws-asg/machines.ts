@@ -5,11 +5,12 @@
 
 import { batches } from '../../../lib/batches.ts';
 import { DeadlineExceeded } from '../../../lib/deadline.ts';
-import { ProviderError, type ProviderFault } from '../../../model/errors.ts';
+import { hasFault } from '../../../model/errors.ts';
 import type { AwsSource } from '../../aws/client.ts';
 import type { Instance } from '../../aws/clients/ec2.ts';
 import { badAnswer } from '../../aws/errors.ts';
 import { allPages } from '../../aws/pages.ts';
+import { send } from '../../aws/send.ts';
 
 export interface Machine {
   readonly id: string;
@@ -44,7 +45,7 @@ const readBatch = async (source: AwsSource, selection: Selection): Promise<reado
   const { sdk, client } = await source.clients.ec2();
   return allPages(source.where(action), async (token) => {
     const command = new sdk.DescribeInstancesCommand({ ...selection, NextToken: token });
-    const answer = await source.call(action, (abortSignal) => client.send(command, { abortSignal }));
+    const answer = await send(source, action, client, command);
     const instances = (answer.Reservations ?? []).flatMap((r) => r.Instances ?? []);
     return { items: instances.map(toMachine), next: answer.NextToken };
   });
@@ -55,9 +56,6 @@ export interface Machines {
   /** Ids whose call got no answer. An id that is neither here nor in `found` is unknown to EC2. */
   readonly unanswered: ReadonlySet<string>;
 }
-
-const hasFault = (error: unknown, ...faults: readonly ProviderFault[]): boolean =>
-  error instanceof ProviderError && faults.includes(error.fault);
 
 /** The instances that EC2 knows. One unknown id fails the whole call, so the list is then split in halves. */
 const readKnown = async (source: AwsSource, ids: readonly string[]): Promise<readonly Machine[]> => {

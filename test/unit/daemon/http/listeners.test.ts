@@ -1,4 +1,5 @@
 /** Three listeners: each has its own routes, the socket is root's alone, and all close together. */
+
 import { chmodSync, existsSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer, type Server } from 'node:net';
 import type { NetworkInterfaceInfo } from 'node:os';
@@ -10,7 +11,9 @@ import {
   openListeners,
   openPeerListener,
   peerAddress,
+  type SocketControl,
 } from '../../../../src/daemon/http/listeners.ts';
+import type { Control } from '../../../../src/daemon/http/routes.ts';
 import { ask, controlSample, viewSample } from '../../../support/builders/view.ts';
 
 let folder = '';
@@ -45,7 +48,12 @@ const opened = async (over: { local?: number; peer?: number } = {}) => {
   const api = { listen: `127.0.0.1:${ports.local}`, peerListen: `127.0.0.1:${ports.peer}` };
   const view = viewSample();
   const start = async (): Promise<Listeners> => {
-    const listeners = await openListeners({ api, socket }, view, controlSample(), () => undefined);
+    const listeners = await openListeners(
+      { api, socket },
+      view,
+      controlSample() as Control as SocketControl,
+      () => undefined,
+    );
     open.push(listeners);
     return listeners;
   };
