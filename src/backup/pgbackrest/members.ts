@@ -48,6 +48,10 @@ export const replicaPart = (
   return archive === location ? {} : { idle: `the primary archives to ${archive}, not to ${location}` };
 };
 
+/** A new repository gets no WAL until a replica has it. A backup would wait for that, and then cross the replica's own. */
+export const awaitsReplica = ({ peers }: Members, { wanted }: Request, hasStanza: boolean): boolean =>
+  wanted === 'due' && !hasStanza && peers.size > 0 && !peers.values().some(({ streams }) => streams);
+
 /** How long the primary waits for a replica to begin a backup that is due, ms. */
 const patienceMs = 40 * 60_000;
 

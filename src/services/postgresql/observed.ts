@@ -102,10 +102,16 @@ export interface Observed {
   readonly cluster?: MemberSeen;
 }
 
-/** The number of this host's data, which `formed.ts` decodes; undefined without data. Copies and backups keep it. */
-export const defaultsOf = ({ disk }: Observed): number | undefined => {
+/** Undefined without data, and if its marker is broken. */
+export const markerOf = ({ disk }: Pick<Observed, 'disk'>): DataMarker | undefined => {
   const marker = lastKnown(disk)?.value.marker;
-  return marker?.kind === 'ok' ? (marker.value.defaults ?? 0) : undefined;
+  return marker?.kind === 'ok' ? marker.value : undefined;
+};
+
+/** The number of this host's data, which `formed.ts` decodes; undefined without data. Copies and backups keep it. */
+export const defaultsOf = (observed: Observed): number | undefined => {
+  const marker = markerOf(observed);
+  return marker && (marker.defaults ?? 0);
 };
 
 export const textsOf = ({ files }: Disk): Texts =>

@@ -9,7 +9,7 @@ import { runJob } from '../../runner/job.ts';
 import { runTool } from '../../runner/tool.ts';
 import { type RepositoryCatalog, readRepositoryCatalog } from '../catalog.ts';
 import { walkArchive } from '../continuity.ts';
-import { carriedOver, type Part, primaryPart, type Request, replicaPart } from '../members.ts';
+import { awaitsReplica, carriedOver, type Part, primaryPart, type Request, replicaPart } from '../members.ts';
 import { needServer, primaryOptions, type Source, sourceOf, whileFollowing } from '../standby.ts';
 import { askServer, dueHere, isPrimary, type Kind, openRepositoryCatalog, takeBackup } from '../take.ts';
 import { failureOf, seen, takenReport } from './backup.ts';
@@ -54,7 +54,9 @@ const look = async (open: OpenRepository, request: Request, noted: BackupJobStat
     request.wanted === 'due' && (leads || source !== undefined) ? await walkArchive(open, before) : {};
   const due = isIdle ? undefined : ((await dueHere(open, before)) ?? walked.due);
   const status = carriedOver(noted, seen(noted, before), leads && due !== undefined);
-  const part: Part = notYet ? { idle: notYet } : (asReplica ?? primaryPart(members, request, status));
+  const isEarly = leads && awaitsReplica(members, request, before.hasStanza);
+  const waits = notYet ?? (isEarly ? 'the first backup waits for a replica' : undefined);
+  const part: Part = waits ? { idle: waits } : (asReplica ?? primaryPart(members, request, status));
   const gap = part.idle === undefined ? walked.gap : undefined;
   return {
     before,
@@ -78,11 +80,13 @@ const take = async (
   return whileFollowing(open, source, (work) => takeBackup(work, before, kind, verified, primary));
 };
 
-/** After an upgrade of its package, the running server refuses all replicas. */
-const restartServer = ({ service, signal }: OpenRepository): Promise<unknown> =>
-  runTool(['systemctl', 'try-restart', `${backupUnitOf(service, 'pgbackrest')}.service`], signal).catch(
-    () => undefined,
-  );
+/** After an upgrade of its package, the running server refuses all replicas. Unless one has failed, a restart could only cut its attempt short. */
+const restartServer = async ({ service, signal, members }: OpenRepository): Promise<void> => {
+  const { peers } = await members();
+  if (!peers.values().some(({ failedBackup }) => failedBackup !== undefined)) return;
+  const unit = `${backupUnitOf(service, 'pgbackrest')}.service`;
+  await runTool(['systemctl', 'try-restart', unit], signal).catch(() => undefined);
+};
 
 const endsWith = (error: unknown, exit: OperatorError['exit']): boolean =>
   error instanceof OperatorError && error.exit === exit;

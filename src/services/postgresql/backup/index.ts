@@ -13,7 +13,7 @@ import { earlierIn } from '../../common/observe.ts';
 import { publishRewind } from '../../common/replication/rewind.ts';
 import { cloneOf, problemsOfClone } from '../clone/origin.ts';
 import { serverOf } from '../cluster/reports.ts';
-import type { Observed } from '../observed.ts';
+import { markerOf, type Observed } from '../observed.ts';
 import type { PostgresqlOptions } from '../options.ts';
 import { backedOf } from './backed.ts';
 import { checkBackups } from './check.ts';
@@ -69,8 +69,7 @@ export const withBackups = (server: Postgresql): Postgresql => ({
       ),
     ],
   publish: (input, observed, facts) => {
-    const marker = lastKnown(observed.disk)?.value.marker;
-    const clone = marker?.kind === 'ok' ? cloneRecordSchema.safeParse(marker.value.clone).data : undefined;
+    const clone = cloneRecordSchema.safeParse(markerOf(observed)?.clone).data;
     const own = { ...server.publish(input, observed, facts), ...serviceReport.write({ clone }) };
     const backed = backedOf(input);
     if (!backed?.isMember || takesNoBackups(input, facts)) return own;
@@ -87,7 +86,12 @@ export const withBackups = (server: Postgresql): Postgresql => ({
         backsUp: observed.backups?.hasServer === true && archives,
       }),
     };
-    return { ...fields, ...(archives && publishTurn(input.service, facts, fields)) };
+    // A replica that looked meanwhile would find the same backup due, and make it once more.
+    const keepsTurn = observed.backups?.isMaking === true && serverOf(observed)?.readOnly === false;
+    const turn = keepsTurn
+      ? backupsReport.write({ backupBy: lastKnown(facts.identity)?.value.instance ?? null })
+      : publishTurn(input.service, facts, fields);
+    return { ...fields, ...(archives && turn) };
   },
   check: async (input, base, ports, ctx, seen) => {
     const own = await server.check(input, base, ports, ctx, seen);

@@ -25,6 +25,8 @@ export interface BackupsSeen {
   readonly tls?: TlsMaterial;
   /** On a member: the timer's unit is at work. */
   readonly isRunning?: boolean;
+  /** That run makes a backup. */
+  readonly isMaking?: boolean;
   /** Absent without backups. */
   readonly begin?: { readonly unit: Reading<UnitState>; readonly answer: BeginAnswer | undefined };
   /** What other members need of the timers' notes. */
@@ -68,5 +70,6 @@ export const observeBackups = async (
     begin: { unit, answer: decodeAnswer(text) },
     shared: publishBackups(made, proofs),
     isRunning: run?.active === 'activating',
+    isMaking: run?.active === 'activating' && made?.making !== undefined,
   };
 };

@@ -1,5 +1,5 @@
 /** What a member notes of a failed run, and whom the primary then gives the turn. */
-import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import * as catalog from '../../../../src/backup/pgbackrest/catalog.ts';
 import { backUpMember } from '../../../../src/backup/pgbackrest/jobs/backup-member.ts';
 import type { OpenRepository } from '../../../../src/backup/pgbackrest/jobs/open.ts';
@@ -7,6 +7,7 @@ import { carriedOver } from '../../../../src/backup/pgbackrest/members.ts';
 import * as standby from '../../../../src/backup/pgbackrest/standby.ts';
 import * as take from '../../../../src/backup/pgbackrest/take.ts';
 import * as job from '../../../../src/backup/runner/job.ts';
+import * as tool from '../../../../src/backup/runner/tool.ts';
 import { backupsReport, publishBackups } from '../../../../src/cluster/reports/backups.ts';
 import { turnAmong } from '../../../../src/failover/members/backup-turn.ts';
 import { serverReport } from '../../../../src/failover/role/server-report.ts';
@@ -95,3 +96,33 @@ it.each([true, false])(
     expect(notes).toMatchObject([{ idle: expect.stringContaining('has yet to restart with backups') }]);
   },
 );
+
+describe('a primary none of whose replicas streams', () => {
+  const standsIn = async (hasStanza: boolean, peer: object = {}) => {
+    source = undefined;
+    const stored = { hasStanza, backups: [] };
+    vi.spyOn(take, 'isPrimary').mockResolvedValue(true);
+    vi.spyOn(take, 'openRepositoryCatalog').mockResolvedValue(stored);
+    vi.spyOn(take, 'dueHere').mockResolvedValue('full');
+    const backups = vi.spyOn(take, 'takeBackup').mockResolvedValue(stored);
+    const restarts = vi.spyOn(tool, 'runTool').mockResolvedValue(undefined as never);
+    const members = async () => ({ self: 'p', peers: new Map([['a', { streams: false, ...peer }]]) });
+    const primary = { ...open, members, report: () => ({}) } as unknown as OpenRepository;
+    await backUpMember(primary, { wanted: 'due', here: false }, () => undefined);
+    return { backups: backups.mock.calls.length, restarts: restarts.mock.calls.length };
+  };
+
+  it('leaves the first backup of a forming cluster to a replica', async () => {
+    expect(await standsIn(false)).toEqual({ backups: 0, restarts: 0 });
+    expect(notes).toMatchObject([{ idle: 'the first backup waits for a replica' }]);
+  });
+
+  it("makes a later one, and leaves pgBackRest's server to a replica that has come back meanwhile", async () => {
+    expect(await standsIn(true)).toEqual({ backups: 1, restarts: 0 });
+  });
+
+  it('restarts that server if a replica has failed', async () => {
+    const failedBackup = { at: 1, because: 'unable to check pg2' };
+    expect(await standsIn(true, { failedBackup })).toEqual({ backups: 1, restarts: 1 });
+  });
+});

@@ -1,6 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
+import { backupsReport } from '../../../../src/cluster/reports/backups.ts';
+import { serverReport } from '../../../../src/failover/role/server-report.ts';
 import { reveal } from '../../../../src/host/reveal.ts';
 import type { AgentConfig } from '../../../../src/model/config.ts';
 import type { Facts } from '../../../../src/model/facts.ts';
@@ -12,12 +14,14 @@ import { parseBundle } from '../../../../src/providers/secrets/parse.ts';
 import { backupLeaves, backupStages } from '../../../../src/services/postgresql/backup/desired.ts';
 import { beginWants } from '../../../../src/services/postgresql/backup/desired-begin.ts';
 import { configFile, settingsWant } from '../../../../src/services/postgresql/backup/desired-settings.ts';
+import { withBackups } from '../../../../src/services/postgresql/backup/index.ts';
 import type { BackupsSeen } from '../../../../src/services/postgresql/backup/observe.ts';
 import {
   type Backed,
   backupProblems,
   backupSchema,
 } from '../../../../src/services/postgresql/backup/options.ts';
+import { postgresqlProfile } from '../../../../src/services/postgresql/index.ts';
 import { testHost } from '../../../support/builders/host.ts';
 import { inputOf, Sample } from './sample.ts';
 
@@ -164,5 +168,35 @@ describe('backups that are removed', () => {
     expect(backupLeaves(inputOf({ backup: member.backup })).units).not.toContain(
       'hostkeel-db.pgbackrest.service',
     );
+  });
+});
+
+describe('a primary with a replica that could back it up', () => {
+  const turnWhile = (isMaking: boolean) => {
+    const input = inputOf({});
+    const backup = backupSchema.parse({ target: '/srv/backups' });
+    const member = { ...input, options: { ...input.options, replication: true, backup } };
+    const server = withBackups({
+      ...postgresqlProfile,
+      publish: () => serverReport.write({ readOnly: false }),
+    });
+    const db = { ...serverReport.write({ streams: true }), ...backupsReport.write({ backsUp: true }) };
+    const { facts, observed } = new Sample();
+    const around = {
+      ...facts,
+      identity: known({ instance: 'primary' }, now),
+      roles: unknown('not read'),
+      peers: [{ instance: 'replica', status: { services: { db } } }],
+    };
+    const seen = {
+      ...observed,
+      backups: { timers: [], isMaking },
+      cluster: { server: known({ readOnly: false }, now) },
+    };
+    return backupsReport.decode(server.publish(member, seen as never, around as never)).backupBy;
+  };
+
+  it('keeps the turn until the backup that it has begun has ended', () => {
+    expect([turnWhile(true), turnWhile(false)]).toEqual(['primary', 'replica']);
   });
 });
