@@ -3,7 +3,8 @@
  * test/e2e/services/postgresql-cluster-backups.test.ts has the same script under agents.
  */
 
-import { appendFileSync, existsSync, globSync, rmSync, writeFileSync } from 'node:fs';
+import { hash } from 'node:crypto';
+import { appendFileSync, existsSync, globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -21,9 +22,10 @@ import {
   takeBackup,
 } from '../../../src/backup/pgbackrest/take.ts';
 import { type End, readTimelines, routeTo } from '../../../src/backup/pgbackrest/timelines.ts';
-import { ask, runAsServer } from '../../../src/backup/pgbackrest/tool.ts';
+import { ask, runAsServer, type Work, whereOf, writeAsServer } from '../../../src/backup/pgbackrest/tool.ts';
 import { reveal } from '../../../src/host/reveal.ts';
 import type { AgentConfig } from '../../../src/model/config.ts';
+import { formedNow } from '../../../src/model/formed.ts';
 import { backupServerOf } from '../../../src/model/repository.ts';
 import {
   archiveNotesOf,
@@ -55,6 +57,23 @@ const restored = async ({ work, home }: ArchivingServer, to: End): Promise<strin
   const places = { directory: join(home, 'back'), runtime: join(home, 'run') };
   const restore = { ...work, ...route, ...places, to, service: 'db', doing: () => undefined };
   return (await restoreWith(restore, async (at) => ({ rows: await ask(work, at, query) }))).rows;
+};
+
+/** Makes all backups older. pgBackRest's checksum of backup.info is that of its sections as JSON. */
+const ageBackups = async (work: Work, days: number): Promise<void> => {
+  const path = `${whereOf(work.repository)}/backup/db/backup.info`;
+  const text = readFileSync(path, 'utf8')
+    .replace(/\[backrest\]\nbackrest-checksum=.*\n/, '')
+    .replaceAll(/(?<="backup-timestamp-(?:start|stop)":)\d+/g, (then) => `${Number(then) - days * 86_400}`);
+  const sections = [...text.matchAll(/^\[(.+)\]\n((?:.+\n)+)/gm)].map(
+    ([, name, lines = '']) =>
+      `"${name}":{${lines
+        .trim()
+        .replaceAll(/^(.+?)=/gm, '"$1":')
+        .replaceAll('\n', ',')}}`,
+  );
+  const checksum = hash('sha1', `{${sections.join()}}`);
+  await writeAsServer(work, path, `${text}[backrest]\nbackrest-checksum="${checksum}"\n`);
 };
 
 const untilReplayed = (server: ArchivingServer, rows: string) =>
@@ -94,6 +113,28 @@ describe("a cluster's archive", { timeout: 200_000 }, () => {
     await sql('SELECT pg_reload_conf()');
     await takeBackup(work, await openRepositoryCatalog(work), 'full', undefined);
     expect((await readRepositoryCatalog(work)).backups).toHaveLength(1);
+  });
+
+  it('keeps by default what a restore to 14 days ago needs, and nothing older', async () => {
+    const { a } = await startArchivingServers();
+    const server = { ...a.work.repository.server, marker: 'marker' };
+    const work = { ...a.work, repository: { ...a.work.repository, server } };
+    await writeAsServer(
+      work,
+      join(server.datadir, 'marker'),
+      JSON.stringify({ defaults: formedNow.database }),
+    );
+    const backUp = async () => {
+      const { backups } = await takeBackup(work, await openRepositoryCatalog(work), 'full', undefined);
+      return backups.map(({ ended }) => Math.round((Date.now() - ended) / 86_400_000));
+    };
+    await backUp();
+    await ageBackups(work, 20);
+    await backUp();
+    await ageBackups(work, 13);
+    expect(await backUp()).toEqual([33, 13, 0]);
+    await ageBackups(work, 2);
+    expect(await backUp()).toEqual([15, 2, 0]);
   });
 
   it('has what a dead primary did not archive, far beyond wal_keep_size, and each moment around the failover', async () => {
