@@ -25,7 +25,7 @@ const namesIn = (text: string): readonly string[] => {
       !path.some((key) => key === 'settings' || key === 'environment');
     const key = String(path.at(-1));
     const isName = section === 'secrets' ? key === 'credentials' : isOption && key === 'secret_key';
-    return isName ? entry(key, String(value).replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&')) : [];
+    return isName ? entry(key, RegExp.escape(String(value))) : [];
   });
 };
 

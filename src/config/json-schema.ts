@@ -2,7 +2,7 @@
 import * as z from 'zod';
 import type { Json, JsonObject } from '../model/json.ts';
 import { isObject } from './merge.ts';
-import { withValueAt } from './path.ts';
+import { valueAt, withValueAt } from './path.ts';
 import type { ProfileSchema } from './profiles.ts';
 import { sections, serviceName, serviceShape } from './schema.ts';
 
@@ -65,8 +65,7 @@ const branchFor = (schema: JsonObject, value: Json | undefined): JsonObject => {
   const branches = schema['anyOf'];
   if (!Array.isArray(branches) || !isObject(value)) return schema;
   const found = (branches as readonly Json[]).find((branch) => {
-    const properties = isObject(branch) ? branch['properties'] : undefined;
-    const profile = isObject(properties) ? properties['profile'] : undefined;
+    const profile = valueAt(branch, ['properties', 'profile']);
     return isObject(profile) && profile['const'] === value['profile'];
   });
   return isObject(found) ? found : schema;

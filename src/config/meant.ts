@@ -1,7 +1,7 @@
 /** Brings a whole configuration into the schema's spelling, for all that reads it before or beside the schema. Pure. */
 import type { z } from 'zod';
 import type { Json, JsonObject } from '../model/json.ts';
-import { isObject } from './merge.ts';
+import { serviceNamesIn } from './merge.ts';
 import { type Path, valueAt, withValueAt } from './path.ts';
 import { type ProfileSchema, profileOf } from './profiles.ts';
 import { sections, serviceSchema } from './schema.ts';
@@ -24,7 +24,6 @@ const withService = (value: Json, path: Path, profiles: readonly ProfileSchema[]
 export const asMeant = (raw: JsonObject, profiles: readonly ProfileSchema[]): JsonObject => {
   let value: Json = raw;
   for (const [name, schema] of Object.entries(sections)) value = withPart(value, [name], schema);
-  for (const name of Object.keys(isObject(raw['services']) ? raw['services'] : {}))
-    value = withService(value, ['services', name], profiles);
+  for (const name of serviceNamesIn(raw)) value = withService(value, ['services', name], profiles);
   return value as JsonObject;
 };

@@ -2,7 +2,7 @@
 import { isFields } from '../lib/json.ts';
 import type { Json, JsonObject } from '../model/json.ts';
 import type { ConfigDocument, Place } from './document.ts';
-import { type Path, showPath } from './path.ts';
+import { type Path, showPath, valueAt } from './path.ts';
 
 export interface Merged {
   readonly raw: JsonObject;
@@ -10,6 +10,12 @@ export interface Merged {
 }
 
 export const isObject = (value: unknown): value is JsonObject => isFields(value);
+
+/** The names in `services`, of a configuration that need not be valid. */
+export const serviceNamesIn = (raw: unknown): readonly string[] => {
+  const services = valueAt(raw, ['services']);
+  return isObject(services) ? Object.keys(services) : [];
+};
 
 /**
  * Lists and scalars are replaced whole, and mappings are merged key by key. A key without a value leaves an earlier file's

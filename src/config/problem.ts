@@ -1,4 +1,5 @@
 /** Problems in a configuration, each with its position, and the error that reports them all at once. */
+import { counted } from '../lib/style.ts';
 import type { Origin } from '../model/config.ts';
 import { OperatorError } from '../model/errors.ts';
 
@@ -47,12 +48,8 @@ export class ConfigProblems extends OperatorError {
     kind = 'configuration',
   ) {
     const sorted = sortProblems(problems);
-    const count = sorted.length === 1 ? '1 problem' : `${sorted.length} problems`;
-    super(
-      'config',
-      [`${kind} ${path}: ${count}`, ...sorted.map((p) => `  ${showProblem(p)}`)].join('\n'),
-      remedy,
-    );
+    const heading = `${kind} ${path}: ${counted(sorted.length, 'problem')}`;
+    super('config', [heading, ...sorted.map((p) => `  ${showProblem(p)}`)].join('\n'), remedy);
     this.name = 'ConfigProblems';
     this.problems = sorted;
   }

@@ -2,7 +2,7 @@
 import { didYouMean } from '../lib/suggest.ts';
 import type { AgentConfig } from '../model/config.ts';
 import { OperatorError } from '../model/errors.ts';
-import { isObject } from './merge.ts';
+import { serviceNamesIn } from './merge.ts';
 import { valueAt } from './path.ts';
 import type { Finding } from './rules.ts';
 
@@ -36,8 +36,7 @@ const dependenciesOf = (value: unknown, service: string): readonly string[] => {
 
 /** Finds unknown dependencies, cycles and unknown profiles in the raw value. */
 export const checkServices = (value: unknown, profiles: readonly string[]): readonly Finding[] => {
-  const services = valueAt(value, ['services']);
-  const names = isObject(services) ? Object.keys(services) : [];
+  const names = serviceNamesIn(value);
   const graph = new Map(names.map((n) => [n, dependenciesOf(value, n)]));
   const unknown = names.flatMap((service) =>
     (graph.get(service) ?? []).flatMap((dependency, i) => {

@@ -1,8 +1,9 @@
 /** The section `configuration`, which says where the rest of a cluster's configuration is stored. Pure. */
+
 import * as z from 'zod';
-import { isFields } from '../lib/json.ts';
 import { splitBucket } from '../model/backup.ts';
 import { parseStore } from '../model/stored-config.ts';
+import { serviceNamesIn } from './merge.ts';
 import { valueAt } from './path.ts';
 import { parsed } from './values.ts';
 
@@ -29,12 +30,10 @@ export const storedSection = z
   .optional()
   .describe('the one place from which all hosts read the rest of their configuration');
 
-const backupBuckets = (config: unknown): readonly (string | undefined)[] => {
-  const services = valueAt(config, ['services']);
-  return Object.values(isFields(services) ? services : {}).map(
-    (service) => splitBucket(String(valueAt(service, ['options', 'backup', 'target'])))?.bucket,
+const backupBuckets = (config: unknown): readonly (string | undefined)[] =>
+  serviceNamesIn(config).map(
+    (name) => splitBucket(String(valueAt(config, ['services', name, 'options', 'backup', 'target'])))?.bucket,
   );
-};
 
 /** Why the configuration may not be stored where it says. Other clusters' hosts write beside this one's. */
 export const storeObjection = (config: unknown): string | undefined => {

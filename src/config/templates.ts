@@ -5,7 +5,7 @@
 import { didYouMean } from '../lib/suggest.ts';
 import type { Json, JsonObject } from '../model/json.ts';
 import type { Encoding } from '../model/secret.ts';
-import { isObject } from './merge.ts';
+import { isObject, serviceNamesIn } from './merge.ts';
 import { type Path, valueAt } from './path.ts';
 import type { ProfileSchema, Templating } from './profiles.ts';
 import { encodeMarked, folderMark, secretKeysIn, secretMark } from './secret-text.ts';
@@ -32,15 +32,15 @@ export interface Templated {
 }
 
 /** The services whose options are templates. */
-export const templatedIn = (raw: Json, profiles: readonly ProfileSchema[]): readonly Templated[] => {
-  const services = valueAt(raw, ['services']);
-  return Object.keys(isObject(services) ? services : {}).flatMap((name) => {
+export const templatedIn = (raw: Json, profiles: readonly ProfileSchema[]): readonly Templated[] =>
+  serviceNamesIn(raw).flatMap((name) => {
     const base = ['services', name, 'options'];
-    const templating = profiles.find((p) => p.name === valueAt(services, [name, 'profile']))?.templating;
+    const templating = profiles.find(
+      (p) => p.name === valueAt(raw, ['services', name, 'profile']),
+    )?.templating;
     const options = valueAt(raw, base);
     return templating === undefined || !isObject(options) ? [] : [{ base, options, templating }];
   });
-};
 
 export interface Scope {
   readonly service: Templated;

@@ -6,7 +6,7 @@ import type { Json, JsonObject } from '../model/json.ts';
 import { sampleHostOf } from '../model/sample-host.ts';
 import { absentSections, aloneCluster, isAlone, withoutSecrets } from './alone.ts';
 import { type Claims, findClashes } from './clashes.ts';
-import { isObject } from './merge.ts';
+import { isObject, serviceNamesIn } from './merge.ts';
 import { type Path, showPath, valueAt } from './path.ts';
 import { managedByAgent, type ProfileSchema, profileOf } from './profiles.ts';
 import { type Lookup, type Resolved, resolveWith } from './references.ts';
@@ -22,8 +22,7 @@ const renamable = 'service';
 
 /** Validates `formerly`, the earlier names of a service. */
 const checkFormerly = (value: unknown): readonly Finding[] => {
-  const services = valueAt(value, ['services']);
-  const names = isObject(services) ? Object.keys(services) : [];
+  const names = serviceNamesIn(value);
   const heirs = new Map<unknown, string>();
   return names.flatMap((service): readonly Finding[] => {
     const path = ['services', service, 'formerly'];

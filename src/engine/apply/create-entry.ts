@@ -2,6 +2,8 @@
  * Creates an entry in the role store. If the outcome is uncertain or `exists`, the entry counts as ours when the stored
  * value is ours (the record rule in docs/internals/protocol.md).
  */
+import { isDeepStrictEqual } from 'node:util';
+import { isFields, parseJson } from '../../lib/json.ts';
 import type { CallContext } from '../../model/call.ts';
 import { ProviderError } from '../../model/errors.ts';
 import type { RoleStore } from '../../providers/role-store/port.ts';
@@ -11,45 +13,21 @@ export type Ownership =
   /** `stored` is the value that the store has instead. */
   | { readonly ours: false; readonly stored: string };
 
-type Fields = { readonly [name: string]: unknown };
-
-const fieldsOf = (value: string): Fields | undefined => {
-  try {
-    const parsed: unknown = JSON.parse(value);
-    return typeof parsed === 'object' && parsed !== null ? { ...parsed } : undefined;
-  } catch {
-    return undefined;
-  }
-};
-
-/** Sorts keys at every depth, so that the order of fields does not affect a comparison. */
-const canonical = (value: unknown): unknown => {
-  if (Array.isArray(value)) return value.map(canonical);
-  if (typeof value !== 'object' || value === null) return value;
-  return Object.fromEntries(
-    Object.entries(value)
-      .sort(([a], [b]) => (a < b ? -1 : 1))
-      .map(([name, inner]) => [name, canonical(inner)]),
-  );
-};
-
-const text = (value: unknown): string => JSON.stringify(canonical(value)) ?? '';
-
 /**
  * Whether two values for one key are the same claim. `writer/` entries are compared by holder and recovery, because a
  * repeated claim may have newer GTIDs. Other entries are compared by every field except the timestamp `at`.
  */
 export const isSameClaim = (key: string, stored: string, own: string): boolean => {
   if (stored === own) return true;
-  const a = fieldsOf(stored);
-  const b = fieldsOf(own);
-  if (a === undefined || b === undefined) return false;
+  const a = parseJson(stored);
+  const b = parseJson(own);
+  if (!isFields(a) || !isFields(b)) return false;
   if (key.startsWith('writer/'))
-    return text([a.v, a.holder, a.recoveryUid]) === text([b.v, b.holder, b.recoveryUid]);
-  return text({ ...a, at: '' }) === text({ ...b, at: '' });
+    return isDeepStrictEqual([a.v, a.holder, a.recoveryUid], [b.v, b.holder, b.recoveryUid]);
+  return isDeepStrictEqual({ ...a, at: '' }, { ...b, at: '' });
 };
 
-const isDoubt = (error: unknown): boolean => error instanceof ProviderError && error.fault === 'doubt';
+export const isDoubt = (error: unknown): boolean => error instanceof ProviderError && error.fault === 'doubt';
 
 /**
  * Creates the entry, and reads it back if the outcome is uncertain. Rejects with the store's error. If the read fails too,

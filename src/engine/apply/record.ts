@@ -115,21 +115,19 @@ export const nextRecord = (
 ): StageRecord => {
   const before = earlier ?? none;
   const kept = { failures: before.failures, ...keptBy(before) };
+  const dated = (record: Omit<StageRecord, 'at'>): StageRecord => ({
+    ...record,
+    at: sinceWhen(record, before, now),
+  });
   switch (end.kind) {
-    case 'completed': {
-      const base = { result: 'completed', reason: 'as wanted', failures: 0 } as const;
-      const record = { ...base, ...untried(before, end) };
-      return { ...record, at: sinceWhen(record, before, now) };
-    }
-    case 'skipped': {
-      const record = { result: 'skipped', reason: end.reason, ...kept } as const;
-      return { ...record, at: sinceWhen(record, before, now) };
-    }
+    case 'completed':
+      return dated({ result: 'completed', reason: 'as wanted', failures: 0, ...untried(before, end) });
+    case 'skipped':
+      return dated({ result: 'skipped', reason: end.reason, ...kept });
     case 'waiting': {
-      const record = { result: 'waiting', reason: end.reason, ...kept } as const;
       // A barrier ends the trial, unless it says otherwise: waiting for other hosts must not count against this one.
       const trial = end.trial === 'kept' ? before.trial : end.trial;
-      return { ...record, ...trialIn(trial), at: sinceWhen(record, before, now) };
+      return dated({ result: 'waiting', reason: end.reason, ...kept, ...trialIn(trial) });
     }
     case 'failed':
       return failure(end, before, now, random);

@@ -259,20 +259,15 @@ export const applyPlan = async (plan: Plan, executors: Executors, deps: ApplyDep
   const stuck = circular(plan.stages);
   const turns = new Map<string, Promise<Finished>>();
   const byName = new Map(plan.stages.map((stage) => [stage.name, stage]));
-  const turn = (stage: PlannedStage): Promise<Finished> => {
-    const known = turns.get(stage.name);
-    if (known !== undefined) return known;
-    const promise = (async () => {
+  const turn = (stage: PlannedStage): Promise<Finished> =>
+    turns.getOrInsertComputed(stage.name, async () => {
       const elsewhere = deps.elsewhere?.get(stage.name);
       if (elsewhere !== undefined) return adopted(stage, await elsewhere, deps);
       if (stuck.has(stage.name)) return runAndRecord(stage, plan, cycleError(stuck), executors, deps);
       const before = stage.dependsOn.flatMap((name) => byName.get(name) ?? []);
       const ended = new Map((await Promise.all(before.map(turn))).map((one) => [one.stage.name, one]));
       return runAndRecord(stage, plan, blockedBy(stage, ended), executors, deps);
-    })();
-    turns.set(stage.name, promise);
-    return promise;
-  };
+    });
   const finished = await Promise.all(plan.stages.map(turn));
   return {
     stages: finished.flatMap((one) => one.result ?? []),

@@ -37,7 +37,7 @@ export interface Ended {
 /** Holds the newest snapshot, and the callers that wait for the next cycle to end. */
 export class StatusBoard {
   #latest: Snapshot | undefined;
-  #waiting: ((ended: Ended) => void)[] = [];
+  #next = Promise.withResolvers<Ended>();
   readonly startedAt: Instant;
   readonly chosen = new SelectionQueue();
   cycles = 0;
@@ -88,12 +88,11 @@ export class StatusBoard {
   }
 
   #notify(ended: Ended): void {
-    const waiters = this.#waiting;
-    this.#waiting = [];
-    for (const resolve of waiters) resolve(ended);
+    this.#next.resolve(ended);
+    this.#next = Promise.withResolvers();
   }
 
   next(): Promise<Ended> {
-    return new Promise((resolve) => this.#waiting.push(resolve));
+    return this.#next.promise;
   }
 }

@@ -196,16 +196,11 @@ export class Collector {
       self && read(this.memory.members, fresh.membersMs, (c) => cloud.members(self, c)),
       read(this.memory.secrets, secretsMs, (c) => secrets.bundle(c)),
     ]);
-    const sources = {
-      host,
-      identity,
-      members: this.#merged(identity, listed, state),
-      secrets: bundle,
-      state,
-    };
+    const members = this.#merged(identity, listed, state);
+    const sources = { host, identity, members, secrets: bundle, state };
     const asking = this.#asking(sources);
     const [roles] = await Promise.all([
-      this.#readRoles(sources.members, fresh.rolesMs, ctx),
+      this.#readRoles(members, fresh.rolesMs, ctx),
       asking && this.memory.peers.ask(asking, { wake }, ctx),
     ]);
     // The roles' loop may have read the record again meanwhile.
@@ -224,15 +219,10 @@ export class Collector {
     const listed =
       self && this.memory.members.last(fresh.membersMs, (c) => cloud.members(self, c), ctx, onAnswer);
     const bundle = this.memory.secrets.last(fresh.secretsMs, (c) => secrets.bundle(c), ctx, onAnswer);
-    const sources = {
-      host,
-      identity,
-      members: this.#merged(identity, listed, state),
-      secrets: bundle,
-      state,
-    };
-    const incarnation = lastKnown(sources.members)?.value.incarnation;
-    if (this.record.lacksOwnEntry) await this.#readRoles(sources.members, 0, ctx);
+    const members = this.#merged(identity, listed, state);
+    const sources = { host, identity, members, secrets: bundle, state };
+    const incarnation = lastKnown(members)?.value.incarnation;
+    if (this.record.lacksOwnEntry) await this.#readRoles(members, 0, ctx);
     const lastRoles = (): Reading<RoleRecord> =>
       incarnation === undefined
         ? noIncarnation

@@ -3,6 +3,7 @@
  * files are wanted.
  */
 
+import { isDeepStrictEqual } from 'node:util';
 import { type PlannedStage, type Skip, settingsStage } from '../../model/plan.ts';
 import type { AgentState, LoadedRecord, RejectedRecord } from '../../model/state.ts';
 import type { Step } from '../../model/step.ts';
@@ -40,13 +41,9 @@ export const hasLoaded = (
   loaded: LoadedRecord | undefined,
 ): boolean => loaded?.cold === cold && loaded.hot === hot;
 
-const isSame = (a: RejectedRecord['files'], b: RejectedRecord['files']): boolean =>
-  Object.keys(a).length === Object.keys(b).length &&
-  Object.entries(a).every(([path, sha256]) => b[path] === sha256);
-
 const forSame = (view: View): RejectedRecord | undefined => {
   const record = view.state.rejected?.[view.stage.name];
-  return record !== undefined && isSame(record.files, wantedFiles(view)) ? record : undefined;
+  return record !== undefined && isDeepStrictEqual(record.files, wantedFiles(view)) ? record : undefined;
 };
 
 /** The rejection in force, if any: the same files are still wanted, and nothing has shown that they were not the cause. */

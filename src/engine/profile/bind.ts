@@ -2,11 +2,9 @@
  * Binds a profile to its options. The rest of the agent sees a service only in this form, with the profile's types erased.
  */
 
-import type { HookCondition } from '../../cluster/lifecycle/hook-wait.ts';
-import type { Coordination } from '../../cluster/restarts/governor.ts';
 import type { ProfileSchema } from '../../config/profiles.ts';
 import { profileOf } from '../../config/profiles.ts';
-import type { ArbiterView, Unblocked, UnblockRequest } from '../../model/arbiter.ts';
+import type { UnblockRequest } from '../../model/arbiter.ts';
 import type { BackupSettings } from '../../model/backup.ts';
 import type { CallContext } from '../../model/call.ts';
 import type { Clone } from '../../model/clone.ts';
@@ -15,27 +13,19 @@ import type { DnsName } from '../../model/dns.ts';
 import type { DrillSettings } from '../../model/drill.ts';
 import { OperatorError } from '../../model/errors.ts';
 import type { Facts } from '../../model/facts.ts';
-import type { FlowControl } from '../../model/flow-control.ts';
 import type { Footprint } from '../../model/footprint.ts';
 import type { LoadedTree } from '../../model/in-force.ts';
-import type { MetadataDecision } from '../../model/instance-metadata.ts';
-import type { Guarded, GuardedView } from '../../model/lease.ts';
-import type { NoteWrites } from '../../model/note.ts';
+import type { Guarded } from '../../model/lease.ts';
 import { unitNameOf } from '../../model/program.ts';
-import type { PromotionDecision, PromotionRequest } from '../../model/promotion.ts';
-import type { Reading } from '../../model/reading.ts';
-import type { RebuildView } from '../../model/rebuild.ts';
 import type { Published } from '../../model/report.ts';
 import type { Repository } from '../../model/repository.ts';
 import type { DataPlaces } from '../../model/root-replacement.ts';
-import type { ServerDisk } from '../../model/server-disk.ts';
-import type { ServerWatch } from '../../model/server-watch.ts';
 import type { SqlAccess, SqlHost } from '../../model/sql-access.ts';
 import type { SqlClient } from '../../model/sql-client.ts';
-import type { FindErrant, SwitchoverPlan, TakeoverAnswer } from '../../model/switchover.ts';
+import type { FindErrant, SwitchoverPlan } from '../../model/switchover.ts';
 import type { Serving, Verdict } from '../../model/verdict.ts';
 import type { DesiredStage, PackageWant, WaitWant } from '../../model/want.ts';
-import type { BaseFacts, EffectiveOptions, Offer, Profile, ServicePorts } from './profile.ts';
+import type { BaseFacts, EffectiveOptions, Offer, Profile, ProfileInput, ServicePorts } from './profile.ts';
 
 /** A stage of its own for options that must wait, so that the wait blocks none of the service's stages. */
 const heldStage = (service: string, wait: WaitWant): DesiredStage => ({
@@ -58,7 +48,10 @@ const onlyOnHost = (stage: DesiredStage): DesiredStage => ({
   ),
 });
 
-export interface BoundService {
+/** The operations of a profile's optional groups, which profile.ts describes. Each returns undefined if the service lacks it. */
+type Operations = ReturnType<typeof bindOperations<unknown, unknown>>;
+
+export interface BoundService extends Operations {
   readonly name: string;
   readonly profile: string;
   /** Reads the service's state on this host. The result goes into `facts.observed`. */
@@ -71,62 +64,17 @@ export interface BoundService {
   check(base: BaseFacts, ports: ServicePorts, ctx: CallContext, seen?: unknown): Promise<readonly Verdict[]>;
   /** Runs the cluster-wide checks; empty if the service has none. */
   cluster(base: BaseFacts, ports: ServicePorts, ctx: CallContext): Promise<readonly Verdict[]>;
-  /** Finds the agent that coordinates restarts. Undefined if the service elects no leader. */
-  findCoordinator(facts: Facts): Coordination | undefined;
-  /** Returns the arbiter's view of the cluster. Undefined unless the service is an arbiter. */
-  arbiter(facts: Facts): Reading<ArbiterView> | undefined;
-  /** Whether the service recovers from lost hosts by itself now; undefined when it has no such recovery. */
-  recovers(facts: Facts): Reading<boolean> | undefined;
-  /** Asks the arbiter to perform a switchover. Undefined unless the service is an arbiter. */
-  switchOver(
-    facts: Facts,
-    plan: SwitchoverPlan,
-    ports: ServicePorts,
-    ctx: CallContext,
-  ): Promise<TakeoverAnswer> | undefined;
-  /** Ends something that keeps the arbiter from a recovery. Undefined unless the service is an arbiter. */
-  unblock(
-    facts: Facts,
-    request: UnblockRequest,
-    ports: ServicePorts,
-    ctx: CallContext,
-  ): Promise<Unblocked> | undefined;
-  /** Decides whether an operator may promote this host. Undefined if the service has no primary. */
-  decidePromotion(facts: Facts, request: PromotionRequest): PromotionDecision | undefined;
-  /** Decides whether this host may be rebuilt, and reports a rebuild's progress. Undefined if the service has no primary. */
-  assessRebuild(facts: Facts): RebuildView | undefined;
-  /** Returns the function that finds errant transactions. Undefined if the service has no primary. */
-  errantFinder(facts: Facts): FindErrant | undefined;
-  /** The program that sends a copy of the service's data; undefined when there is no data to send. */
-  donorCommand(facts: Facts): readonly string[] | undefined;
+
   /** Set if the service has a primary, so that its server on this host may need the guard. */
   readonly guards?: true;
-  /** Returns the server that the guard must watch. Undefined if no server here is writable or about to be. */
-  serverToGuard(facts: Facts, opened?: number): GuardedView;
-  /** Says where the server writes. Undefined if the service has no primary. */
-  serverDisk?(facts: Facts): ServerDisk | undefined;
-  /** Says how to ask the server for its backlog, and how to delay its commits. Undefined if the service has no primary. */
-  flowControl?(facts: Facts): FlowControl | undefined;
-  /** Says what to ask the server between the cycles, if anything. */
-  watches?(facts: Facts): readonly ServerWatch[] | undefined;
-  /** Returns the readings that must outlive the boot, if any. */
-  readings?(facts: Facts): NoteWrites | undefined;
+
   /** Asks the server whether it is writable. Undefined if the service has no primary. */
   isWritable(ports: ServicePorts, ctx: CallContext): Promise<boolean | undefined>;
   /** Checks whether the arbiter has stopped listening. Undefined unless the service is an arbiter. */
   readonly isDown?: (ports: ServicePorts, ctx: CallContext) => Promise<boolean> | undefined;
   /** The service holds data that other hosts need, and drains it before this host leaves. */
   readonly drains: boolean;
-  /** Whether no other host needs this host's data any more. */
-  isDrained(facts: Facts): boolean;
-  /** How much they have yet to copy. */
-  leftToDrain?(facts: Facts): number | undefined;
-  /** What the launch hook waits for besides this host's health. */
-  launchCondition?(facts: Facts): HookCondition | undefined;
-  /** Whether the server may reach the instance metadata; undefined without a server. */
-  instanceMetadata?(facts: Facts): MetadataDecision | undefined;
-  /** The unit of its server or program, if it has one. */
-  mainUnit?(facts: Facts): string | undefined;
+
   readonly logUnits?: readonly string[];
   /** Finds the client that `agent sql` runs. Undefined without a database. */
   readonly sqlClient?: (ports: ServicePorts, ctx: CallContext) => Promise<SqlClient | undefined>;
@@ -159,8 +107,7 @@ export interface BoundService {
   readonly clone?: Clone | undefined;
   /** The pgBackRest repository, if the service has one. */
   readonly repository?: Repository | undefined;
-  /** Returns the settings that `agent drill` needs; empty if the service takes no part in a failover. */
-  drillSettings(facts: Facts): DrillSettings;
+
   /** Asks the server whether it is the primary or a replica. Undefined if the service has no primary. */
   probeRole(base: BaseFacts, ports: ServicePorts, ctx: CallContext): Promise<Serving | undefined>;
 }
@@ -183,34 +130,44 @@ const bindOperations = <Options, Observed>(
   profile: Profile<Options, Observed>,
   at: (facts: Facts) => EffectiveOptions<Options>['input'],
   own: (facts: Facts) => Observed,
-) =>
-  ({
-    findCoordinator: (facts) => profile.leader?.findCoordinator(at(facts), facts, own(facts)),
-    instanceMetadata: (facts) => profile.instanceMetadata?.(at(facts), facts, own(facts)),
-    mainUnit: (facts) => profile.mainUnit?.(at(facts), own(facts)),
-    arbiter: (facts) => profile.arbiter?.viewCluster(at(facts), facts, own(facts)),
-    isDrained: (facts) => profile.data?.isDrained?.(at(facts), facts, own(facts)) ?? true,
-    leftToDrain: (facts) => profile.data?.leftToDrain?.(at(facts), facts, own(facts)),
-    launchCondition: (facts) => profile.data?.launchCondition?.(at(facts), facts, own(facts)),
-    recovers: (facts) => profile.data?.recovers?.(at(facts), facts, own(facts)),
-    switchOver: (facts, plan, ports, ctx) => profile.arbiter?.switchOver(at(facts), facts, plan, ports, ctx),
-    unblock: (facts, request, ports, ctx) => profile.arbiter?.unblock(at(facts), facts, request, ports, ctx),
-    decidePromotion: (facts, request) =>
-      profile.primary?.decidePromotion(at(facts), facts, own(facts), request),
-    assessRebuild: (facts) => profile.primary?.assessRebuild(at(facts), facts, own(facts)),
-    donorCommand: (facts) => profile.data?.donorCommand?.(at(facts), facts, own(facts)),
-    errantFinder: (facts) => profile.primary?.errantFinder(at(facts), facts, own(facts)),
-    serverToGuard: (facts, opened) =>
-      profile.primary?.guard.serverToGuard(at(facts), facts, own(facts), opened),
-    serverDisk: (facts) => profile.primary?.serverDisk(at(facts), facts, own(facts)),
-    watches: (facts) => profile.primary?.watches?.(at(facts), facts, own(facts)),
-    readings: (facts) => profile.primary?.readings?.(at(facts), facts, own(facts)),
-    flowControl: (facts) => profile.primary?.flowControl(at(facts), facts, own(facts)),
-    drillSettings: (facts) => ({
-      ...profile.primary?.drillSettings(at(facts), facts, own(facts)),
-      ...profile.arbiter?.drillSettings(at(facts), facts, own(facts)),
+) => {
+  const { leader, arbiter, primary, data } = profile;
+  const bind =
+    <More extends unknown[], Answer>(
+      operation:
+        | ((input: ProfileInput<Options>, facts: Facts, observed: Observed, ...more: More) => Answer)
+        | undefined,
+    ) =>
+    (facts: Facts, ...more: More): Answer | undefined =>
+      operation?.(at(facts), facts, own(facts), ...more);
+  return {
+    findCoordinator: bind(leader?.findCoordinator),
+    instanceMetadata: bind(profile.instanceMetadata),
+    mainUnit: (facts: Facts) => profile.mainUnit?.(at(facts), own(facts)),
+    arbiter: bind(arbiter?.viewCluster),
+    switchOver: (facts: Facts, plan: SwitchoverPlan, ports: ServicePorts, ctx: CallContext) =>
+      arbiter?.switchOver(at(facts), facts, plan, ports, ctx),
+    unblock: (facts: Facts, request: UnblockRequest, ports: ServicePorts, ctx: CallContext) =>
+      arbiter?.unblock(at(facts), facts, request, ports, ctx),
+    isDrained: (facts: Facts) => bind(data?.isDrained)(facts) ?? true,
+    leftToDrain: bind(data?.leftToDrain),
+    launchCondition: bind(data?.launchCondition),
+    recovers: bind(data?.recovers),
+    donorCommand: bind(data?.donorCommand),
+    decidePromotion: bind(primary?.decidePromotion),
+    assessRebuild: bind(primary?.assessRebuild),
+    errantFinder: bind(primary?.errantFinder),
+    serverToGuard: bind(primary?.guard.serverToGuard),
+    serverDisk: bind(primary?.serverDisk),
+    watches: bind(primary?.watches),
+    readings: bind(primary?.readings),
+    flowControl: bind(primary?.flowControl),
+    drillSettings: (facts: Facts): DrillSettings => ({
+      ...bind(primary?.drillSettings)(facts),
+      ...bind(arbiter?.drillSettings)(facts),
     }),
-  }) satisfies Partial<BoundService>;
+  };
+};
 
 const bound = <Options, Observed>(
   profile: Profile<Options, Observed>,

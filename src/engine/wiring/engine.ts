@@ -66,16 +66,14 @@ const boundaries = async (
 };
 
 /** The role store's path depends on the incarnation, so that must be known. */
-const storeOf = ({ ports, state }: EngineOptions): (() => RoleStore) => {
-  return () => {
-    const incarnation = state.now().members?.value.incarnation;
-    if (incarnation !== undefined) return ports.store(incarnation);
-    throw new OperatorError(
-      'tempfail',
-      'the role store cannot be written: the incarnation is not known',
-      'see agent doctor: members',
-    );
-  };
+const storeOf = ({ ports, state }: EngineOptions): RoleStore => {
+  const incarnation = state.now().members?.value.incarnation;
+  if (incarnation !== undefined) return ports.store(incarnation);
+  throw new OperatorError(
+    'tempfail',
+    'the role store cannot be written: the incarnation is not known',
+    'see agent doctor: members',
+  );
 };
 
 /** An unchanged member list is saved again only this often, so that it does not look old after a restart. */
@@ -140,7 +138,7 @@ export const createEngine = (options: EngineOptions): Engine => {
     poolers: options.poolers,
     closeSessions: sessionCloser(adapters.sql, clock),
     cloud: options.ports.cloud,
-    store: storeOf(options),
+    store: () => storeOf(options),
     times: config.timing,
     secrets: () => givenSecrets(config, planned),
   });

@@ -49,9 +49,5 @@ export const groupsOf = ({
     return (ctx: CallContext) => cache.getUnlessHung(maxAgeMs, read, ctx, maxAgeMs);
   };
   const readers = new Map<string, ReturnType<typeof readerOf>>();
-  return (name, ctx) => {
-    const reader = readers.get(name) ?? readerOf(name);
-    readers.set(name, reader);
-    return reader(ctx);
-  };
+  return (name, ctx) => readers.getOrInsertComputed(name, readerOf)(ctx);
 };

@@ -8,7 +8,7 @@ import { withNotes } from '../../../model/note.ts';
 import type { StepOf } from '../../../model/step.ts';
 import type { Cloud } from '../../../providers/cloud/port.ts';
 import type { RoleStore } from '../../../providers/role-store/port.ts';
-import { isSameClaim } from '../create-entry.ts';
+import { isDoubt, isSameClaim } from '../create-entry.ts';
 import { type Executor, type Executors, type StepContext, within } from '../executor.ts';
 import { withRenamed } from '../rename.ts';
 
@@ -41,8 +41,7 @@ const calling =
       if (step.outlasts && error instanceof ProviderError && error.fault === 'timeout') return undefined;
       throw error;
     });
-    if (answer === undefined) return { changed: true };
-    if (answer.status >= 200 && answer.status < 300) return { changed: true };
+    if (answer === undefined || (answer.status >= 200 && answer.status < 300)) return { changed: true };
     if (means(step, answer)) return { changed: false };
     throw new OperatorError(
       'unavailable',
@@ -58,7 +57,7 @@ const creating =
     const created = await store()
       .create(key, value, within(context, STORE_MS))
       .catch((error: unknown) => {
-        if (error instanceof ProviderError && error.fault === 'doubt') return 'exists' as const;
+        if (isDoubt(error)) return 'exists' as const;
         throw error;
       });
     if (created === 'created') return { changed: true };

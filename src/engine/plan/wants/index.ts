@@ -41,10 +41,8 @@ export const planWant = (want: Want, context: PlanContext): WantPlan => {
       return planValidation(want, context);
     case 'do':
       return planStep(want, context);
-    case 'wait': {
-      const { kind, ...stop } = want;
-      return { stop: { kind, ...stop } };
-    }
+    case 'wait':
+      return { stop: want };
     case 'refuse': {
       const { exit, because, remedy } = want;
       return { stop: { kind: 'refuse', exit, because, remedy } };
