@@ -1,19 +1,15 @@
 /** Walks the archive from the newest backup to its end, across timelines, and fills gaps from this server's WAL. */
+
 import { readFile } from '../../host/files/guarded.ts';
 import { messageOf } from '../../lib/message.ts';
+import { historyName, segmentName, segmentStart } from '../../lib/postgresql-wal.ts';
 import { counted } from '../../lib/style.ts';
 import type { BackupJobStatus } from '../../model/backup-status.ts';
 import { isAccessible } from '../runner/tool.ts';
 import { type RepositoryCatalog, timelineOf } from './catalog.ts';
 import { askServer, type Kind, timelineNow } from './take.ts';
-import { historyName, leadsTo, parseHistory, positionOf, readTimelines, type Timeline } from './timelines.ts';
+import { leadsTo, parseHistory, positionOf, readTimelines, type Timeline } from './timelines.ts';
 import { pgbackrest, type Work } from './tool.ts';
-
-const hex = (value: number | bigint): string => value.toString(16).toUpperCase().padStart(8, '0');
-
-/** The position at which a segment ends. */
-const endOf = (name: string, segmentBytes: bigint): bigint =>
-  (BigInt(`0x${name.slice(8, 16)}`) << 32n) + (BigInt(`0x${name.slice(16, 24)}`) + 1n) * segmentBytes;
 
 /** The segments that a recovery reads from a position up to `last`. One in which a timeline forks is read from the child. */
 export const segmentsAlong = (
@@ -24,10 +20,10 @@ export const segmentsAlong = (
 ): readonly string[] => {
   const names = [] as string[];
   const forks = [...left];
-  const end = endOf(last, segmentBytes);
+  const end = segmentStart(last, segmentBytes) + segmentBytes;
   for (let start = from - (from % segmentBytes); start < end; start += segmentBytes) {
     const [timeline = id] = forks.find(([, fork]) => start + segmentBytes <= fork) ?? [];
-    names.push(hex(timeline) + hex(start >> 32n) + hex((start & 0xffff_ffffn) / segmentBytes));
+    names.push(segmentName(timeline, start, segmentBytes));
   }
   return names;
 };

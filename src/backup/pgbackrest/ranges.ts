@@ -1,4 +1,5 @@
 /** The time ranges that a restore can reach. PostgreSQL stops at a moment only if a later transaction has ended in the WAL. */
+import { wholeSecond } from '../../lib/moment.ts';
 import type { RestorableRange } from '../../model/backup.ts';
 import { type RepositoryCatalog, type Stored, timelineOf } from './catalog.ts';
 import { segmentsAlong, segmentsIn } from './continuity.ts';
@@ -41,7 +42,6 @@ const allSegments = async (work: Work, archiveId: string): Promise<ReadonlySet<s
   return new Set(names.flat().toSorted());
 };
 
-const secondAfter = (ms: number): number => Math.floor(ms / 1_000) * 1_000 + 1_000;
 const iso = (ms: number): string => new Date(ms).toISOString();
 
 /** Each rewind ends a range: a moment means the timeline that the server was on then. */
@@ -71,8 +71,8 @@ export const readRanges = async (
       const missing = names.find((name) => !stored.has(name));
       const whole = missing === undefined ? names : names.slice(0, names.indexOf(missing));
       reached = ((stop - 1n) / bytes + BigInt(whole.length)) * bytes;
-      const from = secondAfter(Math.max(backup.ended, era.began));
-      const to = Math.min(await lastEndIn(work, backup, whole), Math.floor(until / 1_000) * 1_000);
+      const from = wholeSecond(Math.max(backup.ended, era.began)) + 1_000;
+      const to = Math.min(await lastEndIn(work, backup, whole), wholeSecond(until));
       const stops = missing && { stops: `the archive lacks the WAL segment ${missing}` };
       if (from <= to) ranges.push({ from: iso(from), to: iso(to), ...stops });
     }

@@ -12,7 +12,7 @@ import { isAccessible } from '../runner/tool.ts';
 import { writingBehind } from '../runner/write-behind.ts';
 import { freeBytes } from '../store/room.ts';
 import { timelineOf } from './catalog.ts';
-import { type Settings, withScratchServer } from './scratch-server.ts';
+import { lowLimits, type Settings, withScratchServer } from './scratch-server.ts';
 import { coverLive } from './tablespaces.ts';
 import { type End, noteBeginning, type Route } from './timelines.ts';
 import {
@@ -104,16 +104,10 @@ const reachedOf = async (restore: Restore, at: Socket): Promise<Reached> => {
 
 /**
  * The recovery has left its generous limits in the control file. A member starts as a standby, which must have at least those. So one more
- * start writes low ones. `prepared`: how many prepared transactions the data has, which need room for their locks too.
+ * start writes low ones.
  */
 const lowerLimits = async (restore: Restore, prepared: number): Promise<void> => {
-  const settings = {
-    ...keepingWal,
-    max_connections: '20',
-    max_wal_senders: '0',
-    max_prepared_transactions: `${prepared}`,
-    ...(prepared === 0 && { max_locks_per_transaction: '10' }),
-  };
+  const settings = { ...keepingWal, ...lowLimits(prepared) };
   try {
     await withScratchServer({ ...restore, version: restore.backup.version, settings }, async () => undefined);
   } catch (error) {
@@ -122,10 +116,8 @@ const lowerLimits = async (restore: Restore, prepared: number): Promise<void> =>
   }
 };
 
-export const needRoom = async (
-  { directory, backup }: Pick<Restore, 'directory' | 'backup'>,
-  needed = backup.line.dataBytes ?? 0,
-): Promise<void> => {
+export const needRoom = async ({ directory, backup }: Restore): Promise<void> => {
+  const needed = backup.line.dataBytes ?? 0;
   const free = await freeBytes(dirname(directory));
   if (free >= needed) return;
   throw new OperatorError(

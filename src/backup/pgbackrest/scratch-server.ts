@@ -59,6 +59,14 @@ const isolated = (runtime: string): Settings => ({
   lc_messages: 'C',
 });
 
+/** The lowest limits with which data starts. `prepared`: how many prepared transactions it has, which need room for their locks too. */
+export const lowLimits = (prepared: number): Settings => ({
+  max_connections: '20',
+  max_wal_senders: '0',
+  max_prepared_transactions: `${prepared}`,
+  ...(prepared === 0 && { max_locks_per_transaction: '10' }),
+});
+
 /** The libraries that the server which wrote this data preloaded: its WAL and its tables may need them. Only installed ones count. */
 export const preloadedIn = async (work: Work, directory: string, version: string): Promise<string> => {
   const postgres = await programOf(work, version, 'postgres');

@@ -3,6 +3,7 @@
 import { readFile } from '../../host/files/guarded.ts';
 import { nextAfter } from '../../lib/cron.ts';
 import { messageOf } from '../../lib/message.ts';
+import { historyName } from '../../lib/postgresql-wal.ts';
 import type { Schedule } from '../../model/backup.ts';
 import { OperatorError } from '../../model/errors.ts';
 import { archiveTimeoutMs, type Repository } from '../../model/repository.ts';
@@ -15,7 +16,7 @@ import {
   timelineOf,
 } from './catalog.ts';
 import { retentionArguments } from './retention.ts';
-import { historyName, lastRestoredIn, leadsTo, parseHistory } from './timelines.ts';
+import { lastRestoredIn, leadsTo, parseHistory } from './timelines.ts';
 import { ask, pgbackrest, type Socket, type Work } from './tool.ts';
 
 export type Kind = 'full' | 'incr';

@@ -1,7 +1,9 @@
 /** The text of `agent backup` and `agent restore` for PostgreSQL. */
+
 import { columns } from '../../lib/columns.ts';
 import { showMoment } from '../../lib/moment.ts';
 import { showDuration, showSize } from '../../lib/quantity.ts';
+import { shellWord } from '../../lib/shell.ts';
 import { counted, type Style } from '../../lib/style.ts';
 import { type BackupReport, rangesText, tableText, verifiedText } from '../report/backup.ts';
 
@@ -45,15 +47,12 @@ export const loadedText = (report: BackupReport, style: Style): string => {
   return [tableText(tables, style), ...untilText(report)].join('\n');
 };
 
-const shellQuoted = (text: string): string =>
-  /^[\w/.@=:-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
-
 /** Includes the next commands to type, because nobody remembers them on the day they are needed. */
 export const copyText = (report: BackupReport, style: Style): string => {
   const { backups, directory = '', start } = report;
   const as = `  runuser -u ${start?.user} --`;
-  const path = shellQuoted(directory);
-  const options = shellQuoted(`--config_file=${shellQuoted(`${directory}/apart.conf`)}`);
+  const path = shellWord(directory);
+  const options = shellWord(`--config_file=${shellWord(`${directory}/apart.conf`)}`);
   return [
     ...backups.map(({ id }) => style.good(`backup ${id} is in ${directory}`)),
     ...untilText(report),

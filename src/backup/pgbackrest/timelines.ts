@@ -2,10 +2,12 @@
  * Chooses a backup and a timeline for a restore. Each recovery begins a new timeline, which leaves its parent at some position.
  * A backup made on the parent after that position does not lead to the new one.
  */
+
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as z from 'zod';
 import { showMoment } from '../../lib/moment.ts';
+import { historyName, parseLsn } from '../../lib/postgresql-wal.ts';
 import { OperatorError } from '../../model/errors.ts';
 import { pick, type RepositoryCatalog, type Stored, timelineOf } from './catalog.ts';
 import { outputOf, pgbackrest, type Work } from './tool.ts';
@@ -23,15 +25,10 @@ export interface Timeline {
   readonly isFailover?: boolean;
 }
 
-export const positionOf = (text: string): bigint | undefined => {
-  const [, high, low] = /^([0-9A-F]+)\/([0-9A-F]+)$/i.exec(text) ?? [];
-  return high === undefined ? undefined : (BigInt(`0x${high}`) << 32n) + BigInt(`0x${low}`);
-};
+export const positionOf = (text: string): bigint | undefined =>
+  /^[0-9A-F]+\/[0-9A-F]+$/i.test(text) ? parseLsn(text) : undefined;
 
 const beganLine = (id: number): string => `# hostkeel: timeline ${id} began at `;
-
-export const historyName = (id: number): string =>
-  `${id.toString(16).toUpperCase().padStart(8, '0')}.history`;
 
 /** The newest timeline of a history file that began with a restore; else 1. A file has the lines of all its ancestors. */
 export const lastRestoredIn = (history: string): number =>

@@ -3,7 +3,7 @@
 import { parsed } from '../../config/values.ts';
 import { pausesOf } from '../../lib/cron.ts';
 import { parseDuration } from '../../lib/quantity.ts';
-import type { Retention, Schedule } from '../../model/backup.ts';
+import { parseTarget, type Retention, type Schedule } from '../../model/backup.ts';
 import { dataVolume } from '../../model/scratch.ts';
 
 export const hour = 3_600_000;
@@ -66,6 +66,14 @@ export const scratchPlace = (value: string): string | undefined =>
   value === dataVolume ? value : plainPath(value);
 
 export const isBelow = (path: string, top: string): boolean => `${path}/`.startsWith(`${top}/`);
+
+/** `description`: absent for the cluster's own. pgBackRest's file could not hold the characters that this refuses. */
+export const targetOption = (description?: string) =>
+  parsed(
+    'text',
+    { ...described.target, ...(description && { description }) },
+    text((value) => (/\p{Cc}|\s$/u.test(value) ? undefined : parseTarget(value))),
+  );
 
 export const keepOption = parsed(
   'text or number',

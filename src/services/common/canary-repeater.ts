@@ -26,8 +26,7 @@ export class CanaryRepeater {
       this.#repeats.delete(server);
       return first;
     }
-    const repeat = this.#repeats.get(server) ?? { isRunning: false };
-    this.#repeats.set(server, repeat);
+    const repeat = this.#repeats.getOrInsert(server, { isRunning: false });
     const { result } = repeat;
     if (!repeat.isRunning) {
       repeat.isRunning = true;

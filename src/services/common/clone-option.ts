@@ -3,10 +3,10 @@ import * as z from 'zod';
 import { absolutePath, name, parsed } from '../../config/values.ts';
 import { parseMoment, wholeSecond } from '../../lib/moment.ts';
 import { sha256 } from '../../lib/sha256.ts';
-import { type BackupTarget, cloneBegin, describeTarget, parseTarget } from '../../model/backup.ts';
+import { type BackupTarget, cloneBegin, describeTarget } from '../../model/backup.ts';
 import type { CloneSettings } from '../../model/clone.ts';
 import { docPage } from '../../model/remedies.ts';
-import { described, isBelow, text } from './backup-options.ts';
+import { described, isBelow, targetOption, text } from './backup-options.ts';
 
 const endOf = (value: string): 'latest' | 'backup' | number | undefined => {
   if (value === 'latest' || value === 'backup') return value;
@@ -24,11 +24,7 @@ interface Dialect {
 
 export const cloneFields = ({ of, isId, exampleId, endpoint }: Dialect) => ({
   of: name(of),
-  from: parsed(
-    'text',
-    { ...described.target, description: "the origin's backup.target, or a copy of it" },
-    text((value) => (/\p{Cc}|\s$/u.test(value) ? undefined : parseTarget(value))),
-  ),
+  from: targetOption("the origin's backup.target, or a copy of it"),
   to: parsed(
     'text',
     {

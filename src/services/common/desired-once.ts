@@ -6,6 +6,7 @@ import type { Facts } from '../../model/facts.ts';
 import type { Identity } from '../../model/membership.ts';
 import type { Want } from '../../model/want.ts';
 import { create, waitFor } from './desired-steps.ts';
+import { doStep } from './wants.ts';
 
 export interface OnceCommand {
   readonly service: string;
@@ -29,10 +30,9 @@ export const onceWants = (
     case 'wait':
       return [waitFor('barrier', until, decision.for, decision.because)];
     case 'mine': {
-      const id = `${service}/command.run/${subject}`;
       const because = `once for the whole cluster: ${decision.because}`;
       return [
-        { kind: 'do', step: { id, kind: 'command.run', argv, user, timeoutMs: 120_000, because } },
+        doStep(service, subject, { kind: 'command.run', argv, user, timeoutMs: 120_000, because }),
         waitFor('local', until, [subject], 'the next pass checks the result'),
       ];
     }

@@ -7,6 +7,7 @@ import type { FileWant, Want } from '../../model/want.ts';
 import { runningUnit } from './desired-stage.ts';
 import { systemdFiles } from './desired-unit.ts';
 import { ownerOf } from './places.ts';
+import { rootFile } from './wants.ts';
 
 type Input = Pick<ProfileInput<unknown>, 'service' | 'config'>;
 
@@ -25,17 +26,8 @@ const storedText = ({ environment, ...rest }: Program): Text => [
 export const programFiles = ({ service, config }: Input, program: Program): readonly FileWant[] => {
   if (config.foreground === undefined) return systemdFiles(service, program);
   const path = programPath(config.foreground.home, unitNameOf(service));
-  const content = storedText(program);
-  return [
-    {
-      kind: 'file',
-      path,
-      mode: 0o600,
-      ...ownerOf('root', config),
-      content,
-      because: 'it defines how the program runs',
-    },
-  ];
+  const file = rootFile(path, storedText(program), 'it defines how the program runs');
+  return [{ ...file, mode: 0o600, ...ownerOf('root', config) }];
 };
 
 interface Running {

@@ -49,6 +49,10 @@ export const sideStage = (
   wants,
 });
 
+/** A side stage that exists only while it has work, which takes a minute at most. */
+export const stagesFor = (service: string, name: string, wants: readonly Want[]): readonly DesiredStage[] =>
+  wants.length === 0 ? [] : [sideStage({ service, name, timeoutMs: 60_000 }, wants)];
+
 /** A separate stage for saving notes, because the service's main stage backs off after a wait has timed out. */
 export const noteStage = (
   service: string,

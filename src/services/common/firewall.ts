@@ -6,7 +6,7 @@ import type { UnitWant, Want } from '../../model/want.ts';
 import { unitPathOf } from './desired-timer.ts';
 import { fingerprintOf } from './fingerprint.ts';
 import { note } from './replication/steps.ts';
-import { rootFile } from './wants.ts';
+import { absent, rootFile } from './wants.ts';
 
 export const nft = '/usr/sbin/nft';
 
@@ -57,7 +57,7 @@ const unitWant = ({ unit, rules, isEnabled, because }: Firewall): UnitWant => ({
 /** The rules' file goes last, because it shows that something is left to remove. */
 export const firewallRemoval = (firewall: Firewall, because: string): readonly Want[] => [
   { ...unitWant(firewall), enabled: false, running: false, ifPresent: true, because },
-  ...[unitPathOf(firewall.unit), firewall.rules].map((path): Want => ({ kind: 'absent', path, because })),
+  ...[unitPathOf(firewall.unit), firewall.rules].map((path) => absent(path, because)),
 ];
 
 /** Rules that somebody keeps flushing are loaded again no more often, ms. */

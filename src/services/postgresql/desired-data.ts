@@ -1,4 +1,5 @@
 /** Decides whose data a folder holds, and creates the data once. Never deletes anything but its own half-made work. Pure. */
+
 import { createHash } from 'node:crypto';
 import type { Facts } from '../../model/facts.ts';
 import { rewindNames } from '../../model/repository.ts';
@@ -6,7 +7,7 @@ import type { FileWant, RefuseWant, Want } from '../../model/want.ts';
 import { textFile } from '../common/desired-files.ts';
 import { markerName } from '../common/marker.ts';
 import { ownerOf } from '../common/places.ts';
-import { refuse, waitFor } from '../common/wants.ts';
+import { lasting, refuse, rootFile, waitFor } from '../common/wants.ts';
 import { limitSettings } from './cluster/program.ts';
 import { listed } from './desired-software.ts';
 import { fileNames } from './edits.ts';
@@ -14,6 +15,7 @@ import type { DataMarker, Disk, Observed } from './observed.ts';
 import { type Input, superuser } from './options.ts';
 import { type Binaries, placesOf } from './places.ts';
 import { asked } from './settings.ts';
+import { serverCommand } from './steps.ts';
 import { creationOn } from './tuning.ts';
 
 export type DataOwnership =
@@ -133,7 +135,7 @@ export const folderWant = (input: Input): Want => {
 
 export const createWants = (input: Input, facts: Facts, { bin }: Binaries): readonly Want[] => {
   const { service, options } = input;
-  const { folder, data, as } = placesOf(input);
+  const { folder, data } = placesOf(input);
   const script = initFile(input);
   const marker: DataMarker = {
     v: 1,
@@ -146,29 +148,15 @@ export const createWants = (input: Input, facts: Facts, { bin }: Binaries): read
     .filter(([name, value]) => limitSettings.includes(name) && /^\d+$/.test(String(value)))
     .map(([name, value]) => `--${name}=${value}`);
   const initdb = [`${bin}/initdb`, `--username=${superuser}`, '--auth=reject', '--data-checksums'];
+  const argv = ['/bin/sh', script.path, folder, limits.join(' '), ...initdb, '--encoding=UTF8'];
   return [
     script,
-    {
-      kind: 'do',
-      step: {
-        id: `${service}/command.run/initdb`,
-        kind: 'command.run',
-        argv: [
-          '/bin/sh',
-          script.path,
-          folder,
-          limits.join(' '),
-          ...initdb,
-          '--encoding=UTF8',
-          `--locale=${options.locale}`,
-        ],
-        ...as,
-        input: [JSON.stringify(marker)],
-        directory: '/',
-        timeoutMs: 300_000,
-        because: `${data} is created`,
-      },
-    },
+    serverCommand(input, 'initdb', {
+      argv: [...argv, `--locale=${options.locale}`],
+      input: [JSON.stringify(marker)],
+      timeoutMs: 300_000,
+      because: `${data} is created`,
+    }),
     waitFor('local', 'the data is found', [data], 'the next pass checks the result'),
   ];
 };
@@ -176,14 +164,5 @@ export const createWants = (input: Input, facts: Facts, { bin }: Binaries): read
 export const witnessFile = (input: Input): FileWant => {
   const { witness, data } = placesOf(input);
   const because = 'data that vanishes must not be replaced by an empty database';
-  const content = [`${data}\n`];
-  return {
-    kind: 'file',
-    path: witness,
-    mode: 0o644,
-    ...ownerOf('root', input.config),
-    content,
-    lasting: true,
-    because,
-  };
+  return lasting({ ...rootFile(witness, [`${data}\n`], because), ...ownerOf('root', input.config) });
 };

@@ -3,10 +3,11 @@
 import { sha256 } from '../../lib/sha256.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { FileState } from '../../model/files.ts';
-import type { Step } from '../../model/step.ts';
+import type { StepOf } from '../../model/step.ts';
 import type { UnitState } from '../../model/units.ts';
-import type { FileWant, Want } from '../../model/want.ts';
+import type { DoWant, FileWant, Want } from '../../model/want.ts';
 import { note } from '../common/desired-steps.ts';
+import { doStep, evenPaused, privateFile } from '../common/wants.ts';
 import { withFormerUsers } from './declared/rules.ts';
 import { preloadWants } from './desired-preloads.ts';
 import {
@@ -29,6 +30,7 @@ import { type Disk, textsOf } from './observed.ts';
 import { type Input, tlsSettings } from './options.ts';
 import { type Binaries, placesOf } from './places.ts';
 import { asked, type Lines, needsRestart, utilityTracking } from './settings.ts';
+import { serverCommand } from './steps.ts';
 
 export const hashOf = (value: unknown): string => sha256(JSON.stringify(value)).slice(0, 16);
 
@@ -118,19 +120,17 @@ export const filesOf = (
 };
 
 /** The settings of the options, without people's edits. */
-export const candidateFile = (input: Input, { settings }: Lines): FileWant => ({
-  kind: 'file',
-  path: `${placesOf(input).settings}/checked.conf`,
-  mode: 0o600,
-  ...placesOf(input).own,
-  content: [
-    `# A copy for checking. The server reads ${placesOf(input).data}/${fileNames.settings}.\n`,
-    Object.values(settings).join('\n'),
-    '\n',
-  ],
-  lasting: true,
-  because: 'PostgreSQL checks new settings before they are used',
-});
+export const candidateFile = (input: Input, { settings }: Lines): FileWant => {
+  const { settings: folder, data, own } = placesOf(input);
+  const heading = `# A copy for checking. The server reads ${data}/${fileNames.settings}.\n`;
+  const content = [heading, Object.values(settings).join('\n'), '\n'];
+  return privateFile(
+    `${folder}/checked.conf`,
+    own,
+    content,
+    'PostgreSQL checks new settings before they are used',
+  );
+};
 
 const refusedCode = 78;
 
@@ -155,33 +155,28 @@ export const checkWants = (
   const accepted = acceptedNote(input.service);
   const hash = hashOf([major, lines.settings]);
   if (accepted.read(state).hash === hash) return [];
-  const { settings: folder, as } = placesOf(input);
+  const { settings: folder } = placesOf(input);
   const file = candidateFile(input, lines);
   const { path, because } = file;
   const argv = [`${bin}/postgres`, '-D', folder, `--config-file=${path}`, '-C', 'port'];
-  const id = `${stage}/command.run/settings`;
-  const command = { id, kind: 'command.run', ...as, directory: '/', timeoutMs: 30_000, because } as const;
+  const check = (command: Pick<StepOf<'command.run'>, 'argv' | 'input' | 'shown' | 'remedy'>): DoWant =>
+    serverCommand(input, 'settings', { ...command, timeoutMs: 30_000, because }, stage);
   if (isPreview) {
-    const step = {
-      ...command,
-      argv: ['/bin/sh', '-c', previewScript, `${bin}/postgres`],
-      input: file.content,
-    };
-    return [{ kind: 'do', step, refusesWith: refusedCode }, ...preloadWants(input, stage, bin)];
+    const preview = check({ argv: ['/bin/sh', '-c', previewScript, `${bin}/postgres`], input: file.content });
+    return [{ ...preview, refusesWith: refusedCode }, ...preloadWants(input, stage, bin)];
   }
-  const steps: readonly Step[] = [
-    note(stage, accepted.write({ tried: hash }), 'these settings are tried'),
-    { ...file, id: `${stage}/file.write/${path}`, kind: 'file.write' },
-    {
-      ...command,
+  const wants: readonly DoWant[] = [
+    { kind: 'do', step: note(stage, accepted.write({ tried: hash }), 'these settings are tried') },
+    doStep(stage, path, { ...file, kind: 'file.write' }),
+    check({
       argv,
       shown: 'checking the settings',
       remedy: `correct services.${input.service}.options.settings`,
-    },
-    note(stage, accepted.write({ hash }), 'PostgreSQL accepts these settings'),
+    }),
+    { kind: 'do', step: note(stage, accepted.write({ hash }), 'PostgreSQL accepts these settings') },
   ];
   // A correction does not wait out the backoff of the mistake. These steps change nothing that the server reads.
   const tried = accepted.read(state).tried;
   const isCorrection = tried !== undefined && tried !== hash;
-  return steps.map((step) => ({ kind: 'do', step: isCorrection ? { ...step, evenPaused: true } : step }));
+  return isCorrection ? wants.map(evenPaused) : wants;
 };

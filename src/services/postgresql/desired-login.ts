@@ -6,40 +6,34 @@ import { lastKnown } from '../../model/reading.ts';
 import { type Secret, scramVerifiers, secretTag, type Text, withDoubts } from '../../model/secret.ts';
 import type { DoWant, RefuseWant, WaitWant, Want } from '../../model/want.ts';
 import { note } from '../common/desired-steps.ts';
-import { refuse, waitFor } from '../common/wants.ts';
+import { misconfigured, refuse, waitFor } from '../common/wants.ts';
 import { uniqueOf } from './desired-data.ts';
 import { type Login, loginOf, loginProblem } from './login.ts';
 import { loginNote } from './notes.ts';
 import type { DataMarker, LoginAnswer } from './observed.ts';
 import { type Input, secretKeyOf, superuser } from './options.ts';
 import { type Binaries, placesOf } from './places.ts';
+import { serverCommand } from './steps.ts';
 
 /** ms before a password is set again that the server still refuses. */
 const againMs = 10_000;
 
 /** A step that runs SQL as the superuser, over the socket. */
 const sqlWant = (input: Input, { bin }: Binaries, sql: Text, because: string): DoWant => {
-  const { socket, port, as } = placesOf(input);
+  const { socket, port } = placesOf(input);
   const target = [`--host=${socket}`, `--port=${port}`, `--username=${superuser}`, '--dbname=postgres'];
-  return {
-    kind: 'do',
-    step: {
-      id: `${input.service}/command.run/login`,
-      kind: 'command.run',
-      // A terse error does not quote the statement.
-      argv: [`${bin}/psql`, '-Xwq', ...target, '--set=ON_ERROR_STOP=1', '--set=VERBOSITY=terse'],
-      ...as,
-      env: {
-        PGCLIENTENCODING: 'UTF8',
-        PGCONNECT_TIMEOUT: '5',
-        PGOPTIONS: '-c pg_stat_statements.track=none',
-      },
-      input: sql,
-      directory: '/',
-      timeoutMs: 120_000,
-      because,
+  return serverCommand(input, 'login', {
+    // A terse error does not quote the statement.
+    argv: [`${bin}/psql`, '-Xwq', ...target, '--set=ON_ERROR_STOP=1', '--set=VERBOSITY=terse'],
+    env: {
+      PGCLIENTENCODING: 'UTF8',
+      PGCONNECT_TIMEOUT: '5',
+      PGOPTIONS: '-c pg_stat_statements.track=none',
     },
-  };
+    input: sql,
+    timeoutMs: 120_000,
+    because,
+  });
 };
 
 /**
@@ -72,22 +66,22 @@ export const secretProblem = (
 ): WaitWant | RefuseWant | undefined => {
   const key = secretKeyOf(input);
   const bundle = lastKnown(secrets)?.value;
-  const wrong = (because: string, remedy: string) => ({
-    ...refuse(because, remedy),
-    exit: 'config' as const,
-  });
+
   const give = `give it the key "${key}" with the password of the database's user`;
   if (bundle === undefined && secrets.kind === 'unknown') {
     return secrets.invalid === true
-      ? wrong(secrets.because, secrets.remedy ?? `correct the secret, and ${give}`)
+      ? misconfigured(secrets.because, secrets.remedy ?? `correct the secret, and ${give}`)
       : waitFor('barrier', 'the secret can be read', ['the secret'], secrets.because);
   }
   const login = loginOf(input, bundle);
   if (login === undefined)
-    return wrong(`secret ${bundle?.name} has no key "${key}"`, withDoubts(give, bundle ?? {}));
+    return misconfigured(`secret ${bundle?.name} has no key "${key}"`, withDoubts(give, bundle ?? {}));
   const problem = loginProblem(login);
   if (problem === undefined) return undefined;
-  return wrong(`key "${key}" in secret ${bundle?.name} cannot be used: ${problem}`, 'correct the secret');
+  return misconfigured(
+    `key "${key}" in secret ${bundle?.name} cannot be used: ${problem}`,
+    'correct the secret',
+  );
 };
 
 /** Whether the application's login was ever set up in this data. */

@@ -2,11 +2,13 @@
  * Checks in a preview that the server could load each library that the settings name. It only reads the files, because loading a
  * library runs its code. Pure.
  */
+
 import { posix } from 'node:path';
 import type { DoWant } from '../../model/want.ts';
 import type { Input } from './options.ts';
 import { placesOf } from './places.ts';
 import { asked } from './settings.ts';
+import { serverCommand } from './steps.ts';
 
 const preloadSettings = ['shared_preload_libraries', 'session_preload_libraries', 'local_preload_libraries'];
 
@@ -44,25 +46,14 @@ const pathsOf = (input: Input, setting: string, name: string): readonly string[]
 
 export const preloadWants = (input: Input, stage: string, bin: string): readonly DoWant[] =>
   preloadSettings.flatMap((setting) =>
-    namesIn(String(asked(input)[setting] ?? '')).map((name) => ({
-      kind: 'do',
-      step: {
-        id: `${stage}/command.run/${setting}/${name}`,
-        kind: 'command.run',
-        ...placesOf(input).as,
-        directory: '/',
-        timeoutMs: 30_000,
-        argv: [
-          '/bin/sh',
-          '-c',
-          script,
-          `${bin}/pg_config`,
-          `${setting} names ${name}`,
-          ...pathsOf(input, setting, name),
-        ],
-        because: 'without it the server would not start, or would refuse every login',
-      },
-      refusesWith: refusedCode,
-      unlessInstalling: (input.options.packages ?? []).map((one) => [one].flat()),
-    })),
+    namesIn(String(asked(input)[setting] ?? '')).map((name) => {
+      const args = [`${bin}/pg_config`, `${setting} names ${name}`, ...pathsOf(input, setting, name)];
+      const because = 'without it the server would not start, or would refuse every login';
+      const command = { argv: ['/bin/sh', '-c', script, ...args], timeoutMs: 30_000, because };
+      return {
+        ...serverCommand(input, `${setting}/${name}`, command, stage),
+        refusesWith: refusedCode,
+        unlessInstalling: (input.options.packages ?? []).map((one) => [one].flat()),
+      };
+    }),
   );

@@ -2,7 +2,7 @@
 import type { HostFacts } from '../../model/host.ts';
 import type { Want } from '../../model/want.ts';
 import { textFile } from '../common/desired-files.ts';
-import { refuse, waitFor } from '../common/wants.ts';
+import { directoryWant, lasting, refuse, waitFor } from '../common/wants.ts';
 import type { Input } from './options.ts';
 import { type Binaries, majors } from './places.ts';
 
@@ -46,8 +46,8 @@ export const softwareWants = (
     ]);
   const because = 'the package would make and start a cluster of its own';
   return [
-    { kind: 'directory', path: dropIns, mode: 0o755, owner: 'root', group: 'root', because },
-    { ...textFile(noClusterPath(service), 'create_main_cluster = false\n', because), lasting: true },
+    directoryWant(dropIns, 0o755, 'root', because),
+    lasting(textFile(noClusterPath(service), 'create_main_cluster = false\n', because)),
     ...install(choice.map((one) => `postgresql-${one}`)),
   ];
 };

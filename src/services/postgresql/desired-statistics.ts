@@ -1,15 +1,16 @@
 /** Creates the view of pg_stat_statements in the database postgres, for the option `statistics`. Pure. */
+
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { DesiredStage, Want } from '../../model/want.ts';
-import { sideStage } from '../common/desired-stage.ts';
+import { stagesFor } from '../common/desired-stage.ts';
 import { note } from '../common/desired-steps.ts';
 import { refuse } from '../common/wants.ts';
 import { statisticsNote } from './notes.ts';
-import type { Observed } from './observed.ts';
+import { markerOf, type Observed } from './observed.ts';
 import type { Input } from './options.ts';
-import { socketOf } from './places.ts';
 import { statisticsLibrary, wantsStatistics } from './statistics.ts';
+import { superuserSql } from './steps.ts';
 
 /** If a failover loses this commit, the successor repeats it. */
 const statements = [
@@ -25,9 +26,9 @@ export const statisticsStages = (
 ): readonly DesiredStage[] => {
   const { service, options } = input;
   const name = `${service}/statistics`;
-  const stage = (...wants: readonly Want[]) => [sideStage({ service, name, timeoutMs: 60_000 }, wants)];
-  const marker = lastKnown(disk)?.value.marker;
-  if (marker?.kind !== 'ok' || binaries === undefined || !wantsStatistics(input, marker.value)) return [];
+  const stage = (...wants: readonly Want[]) => stagesFor(service, name, wants);
+  const marker = markerOf({ disk });
+  if (marker === undefined || binaries === undefined || !wantsStatistics(input, marker)) return [];
   if (binaries.lacksStatistics) {
     const remedy = `add postgresql${binaries.major}-contrib to services.${service}.options.packages`;
     return options.statistics ? stage(refuse(`${statisticsLibrary} is not installed`, remedy)) : [];
@@ -36,17 +37,8 @@ export const statisticsStages = (
   const startedAt = lastKnown(unit)?.value.startedAt ?? 0;
   if (noted.read(state).startedAt === startedAt) return [];
   const because = 'agent queries reads its view';
-  return stage(
-    {
-      kind: 'do',
-      step: {
-        id: `${name}/sql.run/extension`,
-        kind: 'sql.run',
-        target: { socket: socketOf(input) },
-        statements: statements.map((one) => [one]),
-        because,
-      },
-    },
-    { kind: 'do', step: note(name, noted.write({ startedAt }), because) },
-  );
+  return stage(superuserSql(input, name, 'extension', statements, { because }), {
+    kind: 'do',
+    step: note(name, noted.write({ startedAt }), because),
+  });
 };

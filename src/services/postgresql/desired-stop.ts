@@ -4,6 +4,7 @@ import { shellWord } from '../../lib/shell.ts';
 import type { FileWant } from '../../model/want.ts';
 import { textFile } from '../common/desired-files.ts';
 import { leaveBeforeStop } from '../common/replication/planned-stop.ts';
+import { lasting } from '../common/wants.ts';
 import { controlScript } from './cluster/shutdown.ts';
 import type { Input } from './options.ts';
 import { placesOf } from './places.ts';
@@ -57,5 +58,5 @@ export const stopFiles = (input: Input, bin: string): readonly FileWant[] => {
       `[Service]\n${asMember}ExecStop=-/bin/sh ${path}\nTimeoutStopSec=infinity\n`,
       because,
     ),
-  ].map((file) => ({ ...file, lasting: true }));
+  ].map(lasting);
 };

@@ -1,10 +1,9 @@
 /** Whether a PostgreSQL server offers TLS, and its files and settings for that. Pure. */
 
-import type { Text } from '../../model/secret.ts';
 import type { FileWant, Want } from '../../model/want.ts';
 import { ownerOf } from '../common/places.ts';
 import { type TlsMode, tlsSettingsOf } from '../common/tls-option.ts';
-import { refuse, waitFor } from '../common/wants.ts';
+import { absent, lasting, misconfigured, privateFile, rootFile, waitFor } from '../common/wants.ts';
 import { memberPlacesOf } from './cluster/places.ts';
 import type { TlsSeen } from './observed.ts';
 import type { PostgresqlOptions } from './options.ts';
@@ -48,9 +47,7 @@ export const problemWants = ({ service }: Input, { problem }: TlsSeen): readonly
   if (problem === undefined) return [];
   const { until, because, remedy } = problem;
   return [
-    until === undefined
-      ? { ...refuse(because, remedy), exit: 'config' }
-      : waitFor('barrier', until, [service], because),
+    until === undefined ? misconfigured(because, remedy) : waitFor('barrier', until, [service], because),
   ];
 };
 
@@ -59,37 +56,22 @@ export const certificateWants = (input: Input, tls: TlsSeen): readonly Want[] =>
   const { configured, onDisk, newSeed } = tls;
   if (configured === undefined) return onDisk === undefined ? problemWants(input, tls) : [];
   const { authority, certificate, seed, own } = placesOf(input);
-  const file = (path: string, content: Text, because: string): FileWant => ({
-    kind: 'file',
-    path,
-    mode: 0o600,
-    ...own,
-    content,
-    lasting: true,
-    because,
-  });
+
   const trusted = (path: string, trust: string, because: string): FileWant => ({
-    ...file(path, [trust], because),
-    mode: 0o644,
+    ...lasting(rootFile(path, [trust], because)),
     ...ownerOf('root', input.config),
   });
   const { key, chain } = configured.certificate;
   const { wanted = [], onDisk: pinned = [] } = tls.pinned ?? {};
   const former = pinned.filter((one) => !wanted.some(({ address }) => address === one));
   return [
-    ...(newSeed === undefined ? [] : [file(seed, [newSeed], 'the secret has no key tls')]),
+    ...(newSeed === undefined ? [] : [privateFile(seed, own, [newSeed], 'the secret has no key tls')]),
     ...wanted.map(({ address, trust }) =>
       trusted(pinnedAuthority(input, address), trust, 'this host verifies that member by it'),
     ),
-    ...former.map(
-      (address): Want => ({
-        kind: 'absent',
-        path: pinnedAuthority(input, address),
-        because: 'no router has that address',
-      }),
-    ),
+    ...former.map((address) => absent(pinnedAuthority(input, address), 'no router has that address')),
     trusted(authority, configured.trust, 'clients verify the server by it'),
-    file(certificate, [key, chain], "the server's certificate"),
+    privateFile(certificate, own, [key, chain], "the server's certificate"),
   ];
 };
 

@@ -5,11 +5,11 @@ import { defaultRestart, type Program } from '../../model/program.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { DesiredStage, FileWant, Want } from '../../model/want.ts';
 import { programWants } from '../common/desired-program.ts';
-import { ownStage, sideStage } from '../common/desired-stage.ts';
+import { ownStage, sideStage, stagesFor } from '../common/desired-stage.ts';
 import { note } from '../common/desired-steps.ts';
 import { packageWants } from '../common/packages.ts';
 import { ownerOf } from '../common/places.ts';
-import { refuse, waitFor } from '../common/wants.ts';
+import { absent, refuse, waitFor } from '../common/wants.ts';
 import { beforeCreating } from './backup/desired.ts';
 import { rewindWants } from './backup/desired-rewind.ts';
 import { memberName } from './cluster/places.ts';
@@ -34,6 +34,7 @@ import type { DataMarker, Disk, Observed } from './observed.ts';
 import type { Input } from './options.ts';
 import { account, type Binaries, placesOf } from './places.ts';
 import { type Lines, linesOf } from './settings.ts';
+import { serverCommand } from './steps.ts';
 
 /** Port and socket are arguments, so that no edit takes the server out of the agent's reach. SIGINT is its fast shutdown. */
 export const programOf = (input: Input, bin: string): Program => {
@@ -77,7 +78,7 @@ export const groundWants = (input: Input, { hasSocketFolder }: Disk): readonly W
   const { service, config } = input;
   const { settings, socket, folder, own, as } = placesOf(input);
   const asRoot: readonly Want[] = [
-    { kind: 'absent', path: noClusterPath(service), because: 'the installation is over' },
+    absent(noClusterPath(service), 'the installation is over'),
     {
       kind: 'user',
       name: account,
@@ -86,22 +87,11 @@ export const groundWants = (input: Input, { hasSocketFolder }: Disk): readonly W
       because: 'the server runs as this user',
     },
   ];
-  const sockets: Want = {
-    kind: 'directory',
-    path: socket,
-    mode: 0o755,
-    ...own,
-    because: 'it holds the socket',
-  };
+  const directory = { kind: 'directory', mode: 0o755 } as const;
+  const sockets = { ...directory, path: socket, ...own, because: 'it holds the socket' };
   return [
     ...(as.user === undefined ? [] : asRoot),
-    {
-      kind: 'directory',
-      path: settings,
-      mode: 0o755,
-      ...ownerOf('root', config),
-      because: "it holds the agent's files",
-    },
+    { ...directory, path: settings, ...ownerOf('root', config), because: "it holds the agent's files" },
     ...(hasSocketFolder || socket === folder ? [] : [sockets]),
   ];
 };
@@ -120,15 +110,9 @@ const reloadWants = ({ input, facts, observed, disk, binaries }: Own): readonly 
   const noted = reloaded.read(facts.state);
   const writtenAt = Math.floor(disk.files.record.changedAt ?? 0);
   if (noted.hash === hash && (noted.writtenAt ?? writtenAt) === writtenAt) return [];
-  const { data, as } = placesOf(input);
-  const id = `${input.service}/command.run/reload`;
-  const argv = [`${binaries.bin}/pg_ctl`, 'reload', '--silent', `--pgdata=${data}`];
-  const because = 'the server reloads its settings';
+  const argv = [`${binaries.bin}/pg_ctl`, 'reload', '--silent', `--pgdata=${placesOf(input).data}`];
   return [
-    {
-      kind: 'do',
-      step: { id, kind: 'command.run', argv, ...as, directory: '/', timeoutMs: 30_000, because },
-    },
+    serverCommand(input, 'reload', { argv, timeoutMs: 30_000, because: 'the server reloads its settings' }),
     {
       kind: 'do',
       step: note(input.service, reloaded.write({ hash, writtenAt }), 'the server has these settings'),
@@ -265,13 +249,8 @@ const tlsStages = (input: Input, { tls }: Observed): readonly DesiredStage[] => 
 };
 
 /** A package that cannot be installed does not keep a server from running. */
-const packageStages = (input: Input, observed: Observed): readonly DesiredStage[] => {
-  const { service } = input;
-  const wants = extensionWants(input, observed);
-  return wants.length === 0
-    ? []
-    : [sideStage({ service, name: `${service}/packages`, timeoutMs: 60_000 }, wants)];
-};
+const packageStages = (input: Input, observed: Observed): readonly DesiredStage[] =>
+  stagesFor(input.service, `${input.service}/packages`, extensionWants(input, observed));
 
 /** Three members that ran as single servers would be three primaries. */
 const formerMember = (input: Input): Want => {

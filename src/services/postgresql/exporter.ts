@@ -1,4 +1,5 @@
 /** postgres_exporter: its collectors, and its role. */
+
 import { dirname } from 'node:path';
 import { serverReport } from '../../failover/role/server-report.ts';
 import { isAtLeast } from '../../lib/version.ts';
@@ -11,6 +12,7 @@ import { askJson } from './forecast/query.ts';
 import type { Observed } from './observed.ts';
 import type { PostgresqlOptions } from './options.ts';
 import { socketOf } from './places.ts';
+import { superuserSql } from './steps.ts';
 
 /** Release 0.11 has the first name. */
 const bgwriter = ['bgwriter', 'stat_bgwriter'];
@@ -72,18 +74,7 @@ export const postgresExporter: ExportedDatabase<PostgresqlOptions, Observed> = {
     const { readOnly, durability } = serverReport.own(facts, input.service);
     const isHeld = readOnly !== false || durability?.stalled || isClosed(input, serverOf(observed));
     if (input.options.replication && isHeld) return [];
-    return [
-      {
-        kind: 'do',
-        step: {
-          id: `${stage}/sql.run/account`,
-          kind: 'sql.run',
-          target: { socket: socketOf(input), database: 'postgres' },
-          statements: exporterRole.map((statement) => [statement]),
-          notAfter: facts.at.mono + patienceMs,
-          because: 'the exporter needs an account',
-        },
-      },
-    ];
+    const how = { notAfter: facts.at.mono + patienceMs, because: 'the exporter needs an account' };
+    return [superuserSql(input, stage, 'account', exporterRole, how)];
   },
 };

@@ -78,7 +78,7 @@ const server: Profile<PostgresqlOptions, Observed> = {
       }
     );
   },
-  authority: (input) => `${placesOf(input).settings}/authority.pem`,
+  authority: (input) => placesOf(input).authority,
   listens: ({ options }) => [options.port],
   leaves: (input) => {
     const { unit, settings, witness, folder, marker, authority, certificate } = placesOf(input);

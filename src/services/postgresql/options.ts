@@ -195,36 +195,24 @@ const tlsProblem = (options: PostgresqlOptions): string | undefined => {
     : undefined;
 };
 
-const clusterOptionsIn = ({
-  durability,
-  verify_members,
-  disk_failover,
-  tuning,
-  max_backlog,
-  waive,
-  maintenance_window,
-  tags,
-  route53,
-  actions,
-  databases,
-  users,
-  source,
-}: PostgresqlOptions): readonly string[] =>
-  Object.entries({
-    durability,
-    verify_members,
-    disk_failover,
-    tuning,
-    max_backlog,
-    waive,
-    maintenance_window,
-    tags,
-    route53,
-    actions: actions.length,
-    databases,
-    users,
-    source,
-  }).flatMap(([key, value]) => (value ? [key] : []));
+const clusterOptions = [
+  'durability',
+  'verify_members',
+  'disk_failover',
+  'tuning',
+  'max_backlog',
+  'waive',
+  'maintenance_window',
+  'tags',
+  'route53',
+  'actions',
+  'databases',
+  'users',
+  'source',
+] as const;
+
+const clusterOptionsIn = (options: PostgresqlOptions): readonly string[] =>
+  clusterOptions.filter((key) => (key === 'actions' ? options.actions.length > 0 : options[key]));
 
 export const validate = (input: Input): readonly string[] => {
   const { options, config } = input;

@@ -8,8 +8,9 @@ import { lastKnown } from '../../model/reading.ts';
 import type { UnitState } from '../../model/units.ts';
 import type { Want } from '../../model/want.ts';
 import { textFile } from '../common/desired-files.ts';
-import { sideStage } from '../common/desired-stage.ts';
+import { stagesFor } from '../common/desired-stage.ts';
 import { earlierIn, unitOf } from '../common/observe.ts';
+import { absent, doStep, lasting } from '../common/wants.ts';
 import type { Observed } from './observed.ts';
 import type { Input, PostgresqlOptions } from './options.ts';
 import { placesOf } from './places.ts';
@@ -42,16 +43,13 @@ RestartPreventExitStatus=${serverIsDown}
 
 const activation = (stage: string, { active, needsDaemonReload }: UnitState): readonly Want[] => {
   const because = `only an active ${umbrellaUnit} passes a stop, a restart or a reload on`;
-  const run = (name: string, ...args: readonly string[]): Want => ({
-    kind: 'do',
-    step: {
-      id: `${stage}/command.run/${name}`,
+  const run = (name: string, ...args: readonly string[]): Want =>
+    doStep(stage, name, {
       kind: 'command.run',
       argv: ['systemctl', name, ...args],
       timeoutMs: 30_000,
       because,
-    },
-  });
+    });
   return [
     ...(needsDaemonReload ? [run('daemon-reload')] : []),
     // Its script may wait for the agent.
@@ -62,16 +60,14 @@ const activation = (stage: string, { active, needsDaemonReload }: UnitState): re
 const wantsOf = (input: Input, stage: string, { umbrella, binaries, unit }: Observed): readonly Want[] => {
   if (umbrella === undefined || binaries === undefined) return [];
   if (umbrella.hasClusters)
-    return pathsOf(input).map((path) => ({
-      kind: 'absent',
-      path,
-      because: `${umbrellaUnit} stands for Debian's own clusters here`,
-    }));
+    return pathsOf(input).map((path) =>
+      absent(path, `${umbrellaUnit} stands for Debian's own clusters here`),
+    );
   const [dropIn, script] = pathsOf(input);
   const because = 'systemctl restart postgresql reaches this server';
   return [
-    { ...textFile(script, umbrellaScript(input, binaries.bin), because), lasting: true },
-    { ...textFile(dropIn, dropInText(input, script), because), lasting: true },
+    lasting(textFile(script, umbrellaScript(input, binaries.bin), because)),
+    lasting(textFile(dropIn, dropInText(input, script), because)),
     ...(lastKnown(unit)?.value.active === 'active' ? activation(stage, umbrella.unit) : []),
   ];
 };
@@ -79,10 +75,9 @@ const wantsOf = (input: Input, stage: string, { umbrella, binaries, unit }: Obse
 type Server = Profile<PostgresqlOptions, Observed>;
 
 const observeUmbrella = async (
-  ...[{ config }, { earlier }, { files, units }, ctx]: Parameters<Server['observe']>
+  ...[{ config }, , { files, units }, ctx]: Parameters<Server['observe']>
 ): Promise<Observed['umbrella']> => {
-  if (config.foreground !== undefined || earlier !== undefined || !(await files.exists(template)))
-    return undefined;
+  if (config.foreground !== undefined || !(await files.exists(template))) return undefined;
   const [unit, clusters] = await Promise.all([unitOf(units, umbrellaUnit, ctx), files.list(debianClusters)]);
   return unit.load === 'loaded' ? { unit, hasClusters: clusters.length > 0 } : undefined;
 };
@@ -99,9 +94,9 @@ export const withUmbrella = ({ leaves, ...server }: Server): Server => ({
     return umbrella ? { ...seen, umbrella } : seen;
   },
   desired: (input, facts, observed) => {
-    const side = { service: input.service, name: `${input.service}/systemctl`, timeoutMs: 60_000 };
-    const wants = wantsOf(input, side.name, observed);
-    return [...server.desired(input, facts, observed), ...(wants.length > 0 ? [sideStage(side, wants)] : [])];
+    const stage = `${input.service}/systemctl`;
+    const own = stagesFor(input.service, stage, wantsOf(input, stage, observed));
+    return [...server.desired(input, facts, observed), ...own];
   },
   ...(leaves && {
     leaves: (input) => {

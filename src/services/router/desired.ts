@@ -5,7 +5,7 @@ import type { DesiredStage, FileWant, Want } from '../../model/want.ts';
 import { textFile } from '../common/desired-files.ts';
 import { ownStage, runningUnit } from '../common/desired-stage.ts';
 import { fingerprintOf } from '../common/fingerprint.ts';
-import { refuse, waitFor } from '../common/wants.ts';
+import { directoryWant, lasting, refuse, waitFor } from '../common/wants.ts';
 import { configText, placesOf, scriptText, settingsDigest, unitText } from './haproxy.ts';
 import type { Observed } from './observe.ts';
 import { type Input, maxMembers } from './options.ts';
@@ -16,12 +16,7 @@ export const filesOf = (input: Input): readonly [unit: FileWant, ...settings: Fi
   return [
     textFile(places.unitPath, unitText(input), "the package's own unit stays free for other uses"),
     ...(input.options.pooler
-      ? [
-          {
-            ...textFile(places.pooler.files.state, stateText, 'HAProxy reports on the pooler by it'),
-            lasting: true,
-          } as const,
-        ]
+      ? [lasting(textFile(places.pooler.files.state, stateText, 'HAProxy reports on the pooler by it'))]
       : []),
     textFile(places.config, configText(input), "HAProxy's settings"),
     {
@@ -51,7 +46,7 @@ const membersFile = (input: Input, observed: Observed, list: 'members' | 'standb
       ),
     ];
   const text = all.map((address) => `${address}\n`).join('');
-  return [{ ...textFile(placesOf(input)[list], text, 'HAProxy reads it every second'), lasting: true }];
+  return [lasting(textFile(placesOf(input)[list], text, 'HAProxy reads it every second'))];
 };
 
 const waits = (input: Input, { addresses, standby, routing }: Observed): readonly Want[] => {
@@ -77,14 +72,7 @@ export const desired = (input: Input, _facts: Facts, observed: Observed): readon
       [],
       [
         { kind: 'package', anyOf: ['haproxy'], because: 'it carries the connections' },
-        {
-          kind: 'directory',
-          path: folder,
-          mode: 0o755,
-          owner: 'root',
-          group: 'root',
-          because: 'its settings',
-        },
+        directoryWant(folder, 0o755, 'root', 'its settings'),
         ...membersFile(input, observed, 'members'),
         ...membersFile(input, observed, 'standby'),
         ...(observed.obstacle ? [refuse(observed.obstacle.because, observed.obstacle.remedy)] : []),

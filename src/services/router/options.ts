@@ -79,16 +79,11 @@ export const upstreamOf = (input: Input): Upstream => {
   const { server_port, agent_port } = options;
   const own = isOutside(options) ? undefined : replicatedIn(config.services);
   const protocol = options.protocol ?? own?.protocol ?? 'mysql';
-  const server = { protocol, serverPort: server_port ?? own?.port ?? defaultPorts[protocol] };
-  if (isOutside(options))
-    return {
-      ...server,
-      agentPort: agent_port ?? 8701,
-      names: namesOf(input),
-    };
+  const ownAgentPort = isOutside(options) ? undefined : parseEndpoint(config.api.peerListen, ['auto'])?.port;
   return {
-    ...server,
-    agentPort: agent_port ?? parseEndpoint(config.api.peerListen, ['auto'])?.port ?? 8701,
+    protocol,
+    serverPort: server_port ?? own?.port ?? defaultPorts[protocol],
+    agentPort: agent_port ?? ownAgentPort ?? 8701,
     names: namesOf(input),
   };
 };

@@ -13,7 +13,13 @@ import { withoutTimeouts } from '../../../model/postgresql-session.ts';
 import type { Doing } from '../../backups.ts';
 import type { Found } from '../../clone/origin.ts';
 import type { Task } from '../../clone/task.ts';
-import { type PgScratchOptions, preloadedIn, type Settings, withScratchServer } from '../scratch-server.ts';
+import {
+  lowLimits,
+  type PgScratchOptions,
+  preloadedIn,
+  type Settings,
+  withScratchServer,
+} from '../scratch-server.ts';
 import { ask, outputOf, programOf, runAsServer, type Socket, type Work, writeAsServer } from '../tool.ts';
 import { detach, inEachDatabase, namesBy } from './detach.ts';
 
@@ -129,12 +135,6 @@ export const prepareClone = async (preparing: Preparing): Promise<readonly Found
   });
   await renew(preparing);
   // pg_resetwal records wal_level = minimal and the default limits. A member starts as a standby, which needs more and at least those.
-  const low = {
-    max_connections: '20',
-    max_wal_senders: '0',
-    max_prepared_transactions: prepared,
-    ...(prepared === '0' && { max_locks_per_transaction: '10' }),
-  };
-  await serve(low, async () => undefined);
+  await serve(lowLimits(Number(prepared)), async () => undefined);
   return [...found, ...forgotten];
 };

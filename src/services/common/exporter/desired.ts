@@ -1,12 +1,12 @@
 /** The wants that run an exporter, and those that remove it. They never wait for it: whether it works is left to its check. Pure. */
 import { lastKnown } from '../../../model/reading.ts';
-import type { FileWant, Want } from '../../../model/want.ts';
+import type { Want } from '../../../model/want.ts';
 import { textFile } from '../desired-files.ts';
 import { runningUnit } from '../desired-stage.ts';
 import { commandOf, limitLines } from '../desired-unit.ts';
 import { mib } from '../options.ts';
 import { sandbox } from '../sandbox.ts';
-import { refuse, rootFile } from '../wants.ts';
+import { absent, lasting, refuse, rootFile } from '../wants.ts';
 import { type Exporter, exporterPlacesOf, exporterUser, launchOf, type Release } from './exporter.ts';
 import type { ExporterSeen, ServerSeen } from './observe.ts';
 
@@ -45,8 +45,6 @@ CapabilityBoundingSet=
 ProtectSystem=strict
 ProtectHome=true
 ${sandbox}`;
-
-const lasting = (file: FileWant): FileWant => ({ ...file, lasting: true });
 
 const runningWants = (exporter: Exporter, release: Release, server: ServerSeen, seen: ExporterSeen) => {
   const { unitName, unitPath, configPath, targetPath, address } = exporter;
@@ -97,6 +95,10 @@ export const exporterWants = (
 export const removalWants = (service: string): readonly Want[] => {
   const { unitName, unitPath, configPath, targetPath } = exporterPlacesOf(service);
   const because = 'the option exporter is off';
-  const absent = (path: string): Want => ({ kind: 'absent', path, because });
-  return [absent(targetPath), off(unitName, because), absent(configPath), absent(unitPath)];
+  return [
+    absent(targetPath, because),
+    off(unitName, because),
+    absent(configPath, because),
+    absent(unitPath, because),
+  ];
 };

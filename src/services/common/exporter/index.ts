@@ -6,7 +6,7 @@ import type { Facts } from '../../../model/facts.ts';
 import { unknown } from '../../../model/reading.ts';
 import type { Want } from '../../../model/want.ts';
 import { timed } from '../check-verdict.ts';
-import { sideStage } from '../desired-stage.ts';
+import { stagesFor } from '../desired-stage.ts';
 import { earlierIn } from '../observe.ts';
 import { exporterWants, removalWants } from './desired.ts';
 import { type ExporterKind, exporterOf, exporterPlacesOf } from './exporter.ts';
@@ -92,10 +92,7 @@ export const withExporter = <Options extends { readonly exporter?: ExporterOptio
       const { service } = input;
       const name = `${service}/exporter`;
       const wants = wantsOf(name, input, facts, observed);
-      const stages = profile.desired(input, facts, observed);
-      return wants.length === 0
-        ? stages
-        : [...stages, sideStage({ service, name, timeoutMs: 60_000 }, wants)];
+      return [...profile.desired(input, facts, observed), ...stagesFor(service, name, wants)];
     },
     check: async (input, base, ports, ctx, last) => {
       const exporter = configured(input);

@@ -1,7 +1,7 @@
 /** Derives what an agent publishes and notes about premises (the premise rule in docs/internals/protocol.md). Pure. */
+
 import { isDeepStrictEqual } from 'node:util';
-import { clusterStatuses, lastActivated } from '../../../cluster/record/epochs.ts';
-import { newestVoters } from '../../../cluster/voters/listed.ts';
+import { clusterStatuses } from '../../../cluster/record/epochs.ts';
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import { type Aftermath, type Observation, premisesReport } from '../../../failover/premises/report.ts';
 import { comparisonReport } from '../../../failover/role/comparison-report.ts';
@@ -17,6 +17,7 @@ import type { ClaimEntry } from '../../../model/roles.ts';
 import type { DesiredStage } from '../../../model/want.ts';
 import { sideStage } from '../desired-stage.ts';
 import { inIncarnation } from '../replication/notes.ts';
+import { activeEpoch, voterIds } from '../replication/record.ts';
 import { note } from '../replication/steps.ts';
 import { evenPaused } from '../wants.ts';
 import { notedPremises, premisesNote } from './note.ts';
@@ -44,14 +45,9 @@ export interface Examined {
   readonly isComparable: boolean;
 }
 
-const activeClaim = ({ roles }: Facts): ClaimEntry | undefined => {
-  const record = lastKnown(roles)?.value;
-  return record && lastActivated(record);
-};
-
 /** The primary's own word comes first among equal numbers: it may have changed twice before it stored a number. */
 const newestKnown = ({ service, config }: Input, facts: Facts): Observation | undefined => {
-  const holder = activeClaim(facts)?.holder.instance;
+  const holder = activeEpoch(facts)?.holder.instance;
   const statuses = clusterStatuses(
     facts.peers,
     config.cluster.name,
@@ -85,13 +81,12 @@ const observationAfter = (
 
 /** A comparison since then has settled it, either way. A primary needs that of each voter. */
 const isComparedSince = ({ service }: Input, facts: Facts, part: Part, since: number): boolean => {
-  const record = lastKnown(facts.roles)?.value;
   const reports =
     part.kind === 'replica'
       ? [comparisonReport.own({ published: facts.publishedBefore }, service)]
-      : ((record && newestVoters(record))?.members ?? [])
-          .filter(({ instance }) => instance !== part.claim.holder.instance)
-          .map(({ instance }) => comparisonReport.anyAge(peerStatus(facts, instance), service));
+      : voterIds(facts)
+          .filter((instance) => instance !== part.claim.holder.instance)
+          .map((instance) => comparisonReport.anyAge(peerStatus(facts, instance), service));
   return reports.every(({ equalAt = 0, differingTables }) => equalAt > since || differingTables.length > 0);
 };
 
@@ -117,7 +112,7 @@ const uncompared = (aftermath: Aftermath | undefined): readonly BrokenPremise[] 
 
 /** Undefined for a server that has no role yet, and for a primary that is read-only: its last observation stands. */
 const partOf = (facts: Facts, { server }: Examined, known: Observation | undefined): Part | undefined => {
-  const claim = activeClaim(facts);
+  const claim = activeEpoch(facts);
   if (claim === undefined) return undefined;
   if (claim.holder.server !== server.server) return { kind: 'replica' };
   const before = known?.epoch === claim.epoch ? known.broken : [];

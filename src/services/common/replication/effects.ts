@@ -20,6 +20,7 @@ import type { ClaimEntry } from '../../../model/roles.ts';
 import { type EffectRecord, type EffectRef, effectOf } from '../../../model/state.ts';
 import type { DesiredStage, Want } from '../../../model/want.ts';
 import { sideStage } from '../desired-stage.ts';
+import { doStep } from '../wants.ts';
 import { type ActionEnvironment, fillArguments } from './actions.ts';
 import type { ServerView } from './driver.ts';
 import type { FollowUpOptions } from './follow-up-options.ts';
@@ -36,9 +37,9 @@ type Action = FollowUpOptions['actions'][number];
 interface PrimaryEpoch {
   readonly entry: ClaimEntry;
   /** The previous primary. */
-  readonly previous?: ClaimEntry;
+  readonly previous: ClaimEntry | undefined;
   readonly incarnation: string;
-  readonly region?: string;
+  readonly region: string | undefined;
 }
 
 const primaryEpochOf = (input: Input, facts: Facts, observed: ServerView): PrimaryEpoch | string => {
@@ -56,12 +57,7 @@ const primaryEpochOf = (input: Input, facts: Facts, observed: ServerView): Prima
   const opened = new Set(record?.opened.map(({ epoch }) => epoch));
   const earlier = (record?.writers ?? []).filter(({ epoch }) => epoch < entry.epoch && opened.has(epoch));
   const previous = earlier.toSorted((a, b) => b.epoch - a.epoch)[0];
-  return {
-    entry,
-    incarnation,
-    ...(previous === undefined ? {} : { previous }),
-    ...(self?.region === undefined ? {} : { region: self.region }),
-  };
+  return { entry, incarnation, previous, region: self?.region };
 };
 
 const refOf = ({ entry, incarnation }: PrimaryEpoch, name: string): EffectRef => ({
@@ -109,8 +105,17 @@ const tagWants = (
       const because = `epoch ${epoch} is ${holder.instance}'s`;
       const { region } = writing;
       const place = region === undefined ? {} : { region };
-      const step = { kind: 'cloud.tag' as const, instance: id, ...place, key: roleTag, value };
-      return [{ kind: 'do', step: { ...step, id: `${stage}/cloud.tag/${id}`, because, effect } }];
+      return [
+        doStep(stage, id, {
+          kind: 'cloud.tag',
+          instance: id,
+          ...place,
+          key: roleTag,
+          value,
+          because,
+          effect,
+        }),
+      ];
     });
 };
 
@@ -139,9 +144,9 @@ const dnsWants = (
   const notes = route53Note(service).write(record);
   if (isNoted(facts.state, notes)) return [];
   const because = `epoch ${entry.epoch} is active`;
-  const step = { id: `${stage}/dns.point/${name}`, because, effect: refOf(writing, `route53 ${name}`) };
+  const effect = refOf(writing, `route53 ${name}`);
   return [
-    { kind: 'do', step: { ...step, kind: 'dns.point', record: { ...record, region } } },
+    doStep(stage, name, { kind: 'dns.point', record: { ...record, region }, because, effect }),
     note(stage, 'written', { notes }, `${name} points to this host`),
   ];
 };
@@ -200,20 +205,16 @@ const actionWants = (
   if (end !== undefined) return [end];
   const env = environmentOf(input, facts, writing);
   return [
-    {
-      kind: 'do',
-      step: {
-        id: `${stage}/command.run/${action.name}`,
-        kind: 'command.run',
-        argv: fillArguments(action.argv, env),
-        ...(action.argv.some((word) => word.includes('$')) && { expandsVariables: true as const }),
-        ...(action.user === undefined ? {} : { user: action.user }),
-        env,
-        timeoutMs: action.timeout_seconds * 1000,
-        because: `action ${action.name}: epoch ${writing.entry.epoch} is active`,
-        effect,
-      },
-    },
+    doStep(stage, action.name, {
+      kind: 'command.run',
+      argv: fillArguments(action.argv, env),
+      ...(action.argv.some((word) => word.includes('$')) && { expandsVariables: true as const }),
+      ...(action.user === undefined ? {} : { user: action.user }),
+      env,
+      timeoutMs: action.timeout_seconds * 1000,
+      because: `action ${action.name}: epoch ${writing.entry.epoch} is active`,
+      effect,
+    }),
   ];
 };
 

@@ -1,14 +1,14 @@
 /** Compares what a server is equipped with to what its data and the primary need. Pure. */
+
 import * as z from 'zod';
-import { lastActivated } from '../../../cluster/record/epochs.ts';
 import { seriesOf } from '../../../failover/election/candidates.ts';
 import { serverReport } from '../../../failover/role/server-report.ts';
 import { sha256 } from '../../../lib/sha256.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { peerStatus } from '../../../model/peer.ts';
-import { lastKnown } from '../../../model/reading.ts';
 import type { Published } from '../../../model/report.ts';
 import { declareReport } from '../../../model/report.ts';
+import { activeEpoch } from './record.ts';
 
 /** Each item is named for people: `plugin ed25519`, `library pg_cron`. */
 export interface Equipment {
@@ -48,9 +48,7 @@ export const publishEquipment = (
   own: Equipment | undefined,
   server: { readonly readOnly: boolean } | undefined,
 ): Published => {
-  const record = lastKnown(roles)?.value;
-  const holder = record && lastActivated(record)?.holder.instance;
-  const primary = peerStatus({ peers }, holder);
+  const primary = peerStatus({ peers }, activeEpoch({ roles })?.holder.instance);
   const { standard } = equipmentReport.anyAge(primary, service);
   const listed = (lacks: readonly string[], differs: readonly string[] = []): Published =>
     serverReport.write({

@@ -1,7 +1,7 @@
 /** Stage `<service>/in-sync`: each agent stores the in-sync set, and the primary's changes it. Pure. */
+
 import { isDeepStrictEqual } from 'node:util';
 import * as z from 'zod';
-import { lastActivated } from '../../../cluster/record/epochs.ts';
 import type { BaseFacts, ProfileInput } from '../../../engine/profile/profile.ts';
 import { isNearlyFull } from '../../../failover/disk/decide.ts';
 import { decideInSync, type InSyncDecision } from '../../../failover/in-sync/decide.ts';
@@ -20,6 +20,7 @@ import type { DesiredStage, Want } from '../../../model/want.ts';
 import { sideStage } from '../desired-stage.ts';
 import { evenPaused, waitFor } from '../wants.ts';
 import { currentNote, inIncarnation, lostStateNote, mayHaveForgotten } from './notes.ts';
+import { activeEpoch } from './record.ts';
 import { note } from './steps.ts';
 
 type Input = Pick<ProfileInput<unknown>, 'service' | 'config'>;
@@ -55,8 +56,7 @@ const knownSet = (input: Input, facts: BaseFacts): InSyncSet | undefined =>
 
 /** The voters that may not acknowledge the commits of the newest activated epoch. */
 export const mutedVoters = (input: Input, facts: BaseFacts): readonly string[] => {
-  const record = lastKnown(facts.roles)?.value;
-  const opened = record && lastActivated(record);
+  const opened = activeEpoch(facts);
   return opened?.lossless === undefined ? [] : mutedIn(knownSet(input, facts), opened.epoch);
 };
 
@@ -67,8 +67,7 @@ export const isMuted = (input: Input, facts: BaseFacts): boolean =>
 
 /** Goes by the set on disk: a stand-in must remember that it has acknowledged. */
 export const isStandIn = (facts: BaseFacts, service: string): boolean => {
-  const record = lastKnown(facts.roles)?.value;
-  const epoch = (record && lastActivated(record)?.epoch) ?? 0;
+  const epoch = activeEpoch(facts)?.epoch ?? 0;
   return standsIn(notedSet(facts, service), epoch, lastKnown(facts.identity)?.value.instance ?? '');
 };
 
@@ -81,9 +80,7 @@ export interface OwnServer {
 
 /** The unit of a replica holds its stop up until the server has left the set, and so do a shutdown and a new root. */
 const isStopping = ({ roles, identity, notice }: BaseFacts, unit: OwnServer['unit']): boolean => {
-  const record = lastKnown(roles)?.value;
-  if ((record && lastActivated(record))?.holder.instance === lastKnown(identity)?.value.instance)
-    return false;
+  if (activeEpoch({ roles })?.holder.instance === lastKnown(identity)?.value.instance) return false;
   const isGoing = notice?.kind === 'shutdown' || notice?.kind === 'root';
   return isGoing || (unit.kind === 'known' && unit.value.active === 'deactivating');
 };

@@ -2,13 +2,13 @@
  * Makes an activation wait until the agent holds a lease. Without one, nothing would fence the server when the agent dies
  * (the lease rule in docs/internals/protocol.md).
  */
-import { newestVoters } from '../../../cluster/voters/listed.ts';
+
 import type { Facts } from '../../../model/facts.ts';
 import type { LeaseView } from '../../../model/lease.ts';
-import { lastKnown } from '../../../model/reading.ts';
 import { startAgent } from '../../../model/remedies.ts';
 import type { WaitWant } from '../../../model/want.ts';
 import { waitFor } from '../wants.ts';
+import { voterIds } from './record.ts';
 
 /** How much of the lease must be left for the activation itself, in ms. */
 const leastMs = 1_000;
@@ -20,10 +20,7 @@ const isHeld = (lease: LeaseView, facts: Facts, start: string, epoch: number): b
   lease.end - facts.at.mono >= leastMs;
 
 /** With a single voter no other server can become the primary, so no lease is needed. */
-const isAlone = ({ roles }: Facts): boolean => {
-  const record = lastKnown(roles)?.value;
-  return record !== undefined && newestVoters(record)?.members.length === 1;
-};
+const isAlone = (facts: Facts): boolean => voterIds(facts).length === 1;
 
 /** Only the daemon keeps leases. Without it, nothing would fence this server before another becomes writable. */
 const withoutDaemon = (epoch: number): WaitWant =>

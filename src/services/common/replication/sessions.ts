@@ -5,13 +5,11 @@ import { lastKnown } from '../../../model/reading.ts';
 import type { StepKinds } from '../../../model/step.ts';
 import { routerNoticeMs } from '../../../model/verdict.ts';
 import type { DoWant, Want } from '../../../model/want.ts';
-import { waitFor } from '../wants.ts';
+import { doStep, waitFor } from '../wants.ts';
 import { note } from './steps.ts';
 
-export const closeSessions = (stage: string, how: StepKinds['sessions.close'], because: string): DoWant => ({
-  kind: 'do',
-  step: { id: `${stage}/sessions.close/clients`, kind: 'sessions.close', ...how, because },
-});
+export const closeSessions = (stage: string, how: StepKinds['sessions.close'], because: string): DoWant =>
+  doStep(stage, 'clients', { kind: 'sessions.close', ...how, because });
 
 /** Before a restart of PostgreSQL's primary. */
 export const drainPoolers = (

@@ -8,7 +8,7 @@ import type { FileWant, Want } from '../../../model/want.ts';
 import { textFile } from '../../common/desired-files.ts';
 import { stoppedTimer, unitPathOf } from '../../common/desired-timer.ts';
 import { fingerprintOf } from '../../common/fingerprint.ts';
-import { waitFor } from '../../common/wants.ts';
+import { absent, lasting, loadAndStart, waitFor } from '../../common/wants.ts';
 import { commandUnit, timerFilesOf } from './desired-timers.ts';
 import type { BackupsSeen } from './observe.ts';
 import type { Backed } from './options.ts';
@@ -35,7 +35,7 @@ const unitFile = ({ service, begin, server }: Beginning): FileWant => {
     command,
     'Type=exec\n',
   );
-  return { ...textFile(unitPathOf(unitOf(service)), text, 'the data directory is empty'), lasting: true };
+  return lasting(textFile(unitPathOf(unitOf(service)), text, 'the data directory is empty'));
 };
 
 /** The wants that hold back a new database. Empty when it may be made. `settings`: pgBackRest's file, if there is one. */
@@ -61,14 +61,7 @@ export const beginWants = (
     return answer.refusal === undefined ? stopped : [{ kind: 'refuse', ...answer.refusal }];
   const because = 'the data directory is empty, and the repository may have backups';
   const question: FileWant = { ...file, path: notePath(service, 'question'), mode: 0o600, content: [asked] };
-  return [
-    ...stopped,
-    question,
-    file,
-    { kind: 'do', step: { id: `${service}/systemd.reload/${unit}`, kind: 'systemd.reload', because } },
-    { kind: 'do', step: { id: `${service}/unit.start/${unit}`, kind: 'unit.start', unit, because } },
-    wait,
-  ];
+  return [...stopped, question, file, ...loadAndStart(service, unit, because), wait];
 };
 
 export const beginFiles = (service: string): readonly string[] => [
@@ -79,8 +72,4 @@ export const beginFiles = (service: string): readonly string[] => [
 
 /** With data in place, an old answer must not count for the next time that the directory is empty. */
 export const begunWants = (service: string): readonly Want[] =>
-  beginFiles(service).map((path) => ({
-    kind: 'absent',
-    path,
-    because: 'the data directory is filled',
-  }));
+  beginFiles(service).map((path) => absent(path, 'the data directory is filled'));

@@ -1,4 +1,5 @@
 /** Fills a member from the repository, which spares the other members a copy, and fetches only what differs from its old data. Pure. */
+
 import { shellWord } from '../../../lib/shell.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { Repository } from '../../../model/repository.ts';
@@ -6,6 +7,7 @@ import { transferShare } from '../../../model/transfer.ts';
 import { endFetchingScript, restoreCommand } from '../../../model/wal-transfer.ts';
 import type { Want } from '../../../model/want.ts';
 import { textFile } from '../../common/desired-files.ts';
+import { lasting } from '../../common/wants.ts';
 import type { Input } from '../options.ts';
 import { placesOf } from '../places.ts';
 import { writeBehindScript } from '../write-behind-script.ts';
@@ -106,5 +108,5 @@ export const restoreWants = (input: Input, facts: Facts): readonly Want[] => {
     restoreScript(repositoryOf(backed), transferShare(facts.host, 'idle').streams),
     'it fills a member',
   );
-  return [pgbackrest, settings, { ...script, lasting: true }];
+  return [pgbackrest, settings, lasting(script)];
 };

@@ -1,14 +1,15 @@
 /** Puts the data that `agent rewind` has restored in the place of the server's. Each step follows from what is seen. Pure. */
+
 import { rewindNames } from '../../../model/repository.ts';
-import type { Step } from '../../../model/step.ts';
 import type { Instant } from '../../../model/time.ts';
 import type { Want } from '../../../model/want.ts';
 import { note } from '../../common/desired-steps.ts';
-import { waitFor } from '../../common/wants.ts';
+import { stopUnit, waitFor } from '../../common/wants.ts';
 import { loginNote } from '../notes.ts';
 import type { Disk } from '../observed.ts';
 import type { Input } from '../options.ts';
 import { placesOf } from '../places.ts';
+import { serverCommand } from '../steps.ts';
 
 const because = 'the database is rewound';
 
@@ -24,23 +25,15 @@ const swap = 'set -e; [ ! -e "$1" ] || mv -T "$1" "$2"; mv -T "$3" "$1"; sync "$
 export const rewindWants = (input: Input, disk: Disk, at: Instant): readonly Want[] | undefined => {
   if (!disk.folder.includes(rewindNames.ready)) return undefined;
   const { service } = input;
-  const { unit, folder, data, as } = placesOf(input);
+  const { unit, folder, data } = placesOf(input);
   const argv = ['/bin/sh', '-c', swap, 'swap', data, keptPathOf(input, at), `${folder}/${rewindNames.ready}`];
-  const steps: readonly Step[] = [
-    { id: `${service}/unit.stop/${unit}`, kind: 'unit.stop', unit, because },
-    note(service, loginNote(service).clear(), 'the restored data may be older than the login'),
-    {
-      id: `${service}/command.run/rewind`,
-      kind: 'command.run',
-      argv,
-      ...as,
-      directory: '/',
-      timeoutMs: 60_000,
-      because,
-    },
-  ];
   return [
-    ...steps.map((step): Want => ({ kind: 'do', step })),
+    stopUnit(service, unit, because),
+    {
+      kind: 'do',
+      step: note(service, loginNote(service).clear(), 'the restored data may be older than the login'),
+    },
+    serverCommand(input, 'rewind', { argv, timeoutMs: 60_000, because }),
     waitFor('local', 'the restored data is found', [data], because),
   ];
 };

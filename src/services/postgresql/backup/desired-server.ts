@@ -10,6 +10,7 @@ import { textFile } from '../../common/desired-files.ts';
 import { runningUnit } from '../../common/desired-stage.ts';
 import { unitPathOf } from '../../common/desired-timer.ts';
 import { fingerprintOf } from '../../common/fingerprint.ts';
+import { absent, lasting } from '../../common/wants.ts';
 import { type Backed, configPathOf, repositoryOf } from './options.ts';
 
 type Named = Pick<Backed, 'service' | 'config'>;
@@ -84,7 +85,7 @@ export const serverWants = (
   const { unit, authority, certificate } = placesOf(backed);
   const { user } = backed.server;
   const because = 'a replica makes the backups';
-  const file = (path: string, text = ''): FileWant => ({ ...textFile(path, text, because), lasting: true });
+  const file = (path: string, text = ''): FileWant => lasting(textFile(path, text, because));
   const definition = file(unitPathOf(unit), unitText(backed, major));
   const keys = [
     { ...file(authority), content: tls.authorities.map(({ pem }) => pem) },
@@ -108,6 +109,6 @@ export const serverRemoval = (named: Named): readonly Want[] => {
   const because = 'only a cluster with backups needs it';
   return [
     { ...unitOf(named, [], because), running: false },
-    ...serverLeaves(named).files.map((path) => ({ kind: 'absent', path, because }) as const),
+    ...serverLeaves(named).files.map((path) => absent(path, because)),
   ];
 };

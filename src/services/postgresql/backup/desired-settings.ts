@@ -5,15 +5,15 @@ import { countedMembers } from '../../../cluster/members/digest.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { archiveTimeoutMs, retentionOptions } from '../../../model/repository.ts';
-import { type SecretBundle, secretMatches, type Text } from '../../../model/secret.ts';
+import { type Credential, type SecretBundle, secretMatches, type Text } from '../../../model/secret.ts';
 import { type Machine, transferShare } from '../../../model/transfer.ts';
 import type { FileWant, Want } from '../../../model/want.ts';
 import { heading, textFile } from '../../common/desired-files.ts';
-import { refuse, waitFor } from '../../common/wants.ts';
+import { lasting, privateFile, refuse, waitFor } from '../../common/wants.ts';
 import { archiveScript, archiveScriptPath, singleArchiveScript } from './archive-script.ts';
 import { type Backed, encryptionKey, repositoryOf, s3KeyOf } from './options.ts';
 
-type Options = { readonly [name: string]: Text[number] | undefined };
+export type Options = { readonly [name: string]: Text[number] | undefined };
 type Credentials = SecretBundle['credentials'];
 
 /** The settings of the server. `archive_mode` takes effect only with a restart. */
@@ -35,15 +35,18 @@ export const archiveScriptFile = (backed: Backed, facts: Facts): FileWant => {
   const script = backed.isMember
     ? archiveScript(repository, isAlone, pushes)
     : singleArchiveScript(repository, pushes);
-  return { ...textFile(archiveScriptPath(repository), script, 'it archives the WAL'), lasting: true };
+  return lasting(textFile(archiveScriptPath(repository), script, 'it archives the WAL'));
 };
 
-const placeOf = (backed: Backed, credentials: Credentials, home: string | undefined): Options => {
-  const { backup } = backed;
-  const { target, endpoint, region = home ?? 'eu-west-1' } = backup;
-  const { folder } = repositoryOf(backed);
+interface Place
+  extends Pick<Backed['backup'], 'target' | 'endpoint' | 'region' | 'uri_style' | 'verify_tls' | 'ca_file'> {
+  readonly folder: string;
+}
+
+/** Where a repository is, and how it is read. `home`: the host's region. */
+export const placeOf = (place: Place, login: Credential | undefined, home: string | undefined): Options => {
+  const { target, folder, endpoint, region = home ?? 'eu-west-1' } = place;
   if (target.kind === 'directory') return { 'repo1-path': posix.join(target.path, folder) };
-  const login = credentials[s3KeyOf(backup)];
   return {
     'repo1-type': 's3',
     'repo1-path': posix.join('/', target.prefix, folder),
@@ -52,9 +55,9 @@ const placeOf = (backed: Backed, credentials: Credentials, home: string | undefi
     'repo1-s3-endpoint':
       endpoint?.host ?? `s3.${region}.amazonaws.com${region.startsWith('cn-') ? '.cn' : ''}`,
     'repo1-storage-port': endpoint && `${endpoint.port}`,
-    'repo1-s3-uri-style': backup.uri_style ?? 'path',
-    'repo1-storage-verify-tls': backup.verify_tls === false ? 'n' : 'y',
-    'repo1-storage-ca-file': backup.ca_file,
+    'repo1-s3-uri-style': place.uri_style ?? 'path',
+    'repo1-storage-verify-tls': place.verify_tls === false ? 'n' : 'y',
+    'repo1-storage-ca-file': place.ca_file,
     // Each process has one part on its way. A WAL segment is then one request.
     'repo1-storage-upload-chunk-size': '16MB',
     'repo1-s3-key-type': login === undefined ? 'auto' : 'shared',
@@ -63,7 +66,15 @@ const placeOf = (backed: Backed, credentials: Credentials, home: string | undefi
   };
 };
 
-const section = (name: string, options: Options): Text => [
+/** Its locks lie beside the server's socket, and it logs only errors, to whoever has called it. */
+export const runOptions = ({ service, server }: Pick<Backed, 'service' | 'server'>): Options => ({
+  'lock-path': `${server.socketDirectory}/pgbackrest-${service}`,
+  'log-level-file': 'off',
+  'log-level-console': 'off',
+  'log-level-stderr': 'error',
+});
+
+export const section = (name: string, options: Options): Text => [
   `[${name}]\n`,
   ...Object.entries(options).flatMap(([key, value]) => (value === undefined ? [] : [`${key}=`, value, '\n'])),
 ];
@@ -75,11 +86,11 @@ export const configFile = (
   home?: string,
   machine?: Machine,
 ): FileWant => {
-  const { service, backup, server } = backed;
-  const { configPath, stanza } = repositoryOf(backed);
+  const { backup, server } = backed;
+  const { configPath, stanza, folder } = repositoryOf(backed);
   const pass = credentials[encryptionKey]?.password;
   const global = {
-    ...placeOf(backed, credentials, home),
+    ...placeOf({ ...backup, folder }, credentials[s3KeyOf(backup)], home),
     ...(pass && { 'repo1-cipher-type': 'aes-256-cbc', 'repo1-cipher-pass': pass }),
     ...retentionOptions(backup.keep),
     // Small files are stored together: a database has a thousand of them, and each would be a request.
@@ -94,31 +105,25 @@ export const configFile = (
     'archive-mode-check': backed.isMember ? 'n' : undefined,
     // After a failover, another host may still write to the backup that would be resumed.
     resume: backed.isMember ? 'n' : undefined,
-    'lock-path': `${server.socketDirectory}/pgbackrest-${service}`,
-    'log-level-file': 'off',
-    'log-level-console': 'off',
-    'log-level-stderr': 'error',
+    ...runOptions(backed),
   };
   const own = {
     'pg1-path': server.datadir,
     'pg1-port': `${server.port}`,
     'pg1-socket-path': server.socketDirectory,
   };
-  return {
-    kind: 'file',
-    path: configPath,
-    mode: 0o600,
-    owner: server.user,
-    group: server.user,
-    content: [heading, ...section('global', global), '\n', ...section(stanza, own)],
-    // Commands read it, also while the service is refused.
-    lasting: true,
-    because: 'options.backup asks for it',
-  };
+  const content = [heading, ...section('global', global), '\n', ...section(stanza, own)];
+  // It lasts, because commands read it, also while the service is refused.
+  return privateFile(
+    configPath,
+    { owner: server.user, group: server.user },
+    content,
+    'options.backup asks for it',
+  );
 };
 
 /** pgBackRest's file has no quoting: a line ends a value, and spaces at its ends are dropped. */
-const unwritable = /\p{Cc}|^\s|\s$/u;
+export const unwritable = /\p{Cc}|^\s|\s$/u;
 
 const obstacleOf = ({ backup }: Backed, { name, credentials }: SecretBundle): Want | undefined => {
   const key = backup.target.kind === 's3' ? s3KeyOf(backup) : undefined;

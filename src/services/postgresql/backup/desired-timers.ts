@@ -1,6 +1,5 @@
 /** The systemd timers that make a service's backups and verify them, outside the agent. Pure. */
 
-import { lastActivated } from '../../../cluster/record/epochs.ts';
 import { backupsReport, turnIn } from '../../../cluster/reports/backups.ts';
 import { backupPeersOf } from '../../../failover/members/backup-turn.ts';
 import type { Facts } from '../../../model/facts.ts';
@@ -10,6 +9,7 @@ import type { Want } from '../../../model/want.ts';
 import { heading } from '../../common/desired-files.ts';
 import type { TimerFiles } from '../../common/desired-timer.ts';
 import { unitPathOf } from '../../common/desired-timer.ts';
+import { activeEpoch } from '../../common/replication/record.ts';
 import { command, note } from '../../common/replication/steps.ts';
 import { backupTurnNote, repositoryNote } from '../notes.ts';
 
@@ -89,8 +89,7 @@ export const repositoryWants = (service: string, location: string, { state }: Fa
 /** A member does not wait for its timer when it gets the turn: a failover may have cut a backup short, or another has failed at it. */
 export const turnWants = (service: string, facts: Facts, isRunning: boolean): readonly Want[] => {
   const { state, peers, identity } = facts;
-  const record = lastKnown(facts.roles)?.value;
-  const epoch = (record && lastActivated(record))?.epoch ?? 0;
+  const epoch = activeEpoch(facts)?.epoch ?? 0;
   const turn = turnIn([backupsReport.own(facts, service), ...backupPeersOf(peers, service).values()]);
   if (turn === undefined) return [];
   const started = { epoch, ...turn };

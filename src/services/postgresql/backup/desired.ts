@@ -7,10 +7,11 @@ import { backupUnitOf, locationOf } from '../../../model/repository.ts';
 import type { DesiredStage, PackageWant, Want } from '../../../model/want.ts';
 import { beginOfClone } from '../../common/clone-option.ts';
 import { textFile } from '../../common/desired-files.ts';
-import { sideStage } from '../../common/desired-stage.ts';
+import { stagesFor } from '../../common/desired-stage.ts';
 import { timerRemoval, timerWants, unitPathOf } from '../../common/desired-timer.ts';
+import { activeEpoch } from '../../common/replication/record.ts';
 import { beginOfRewind } from '../../common/replication/rewind.ts';
-import { activeEpoch } from '../cluster/reports.ts';
+import { absent, lasting } from '../../common/wants.ts';
 import type { Input } from '../options.ts';
 import { isPhysical } from '../standby/link.ts';
 import { archiveNotesOf } from './archive-script.ts';
@@ -81,7 +82,7 @@ const standbyWants = (backed: Backed, facts: Facts, seen: BackupsSeen): readonly
   ...(activeEpoch(facts) === undefined
     ? []
     : [
-        { ...textFile(standbyMark(backed), '', 'a standby archives nothing'), lasting: true } as const,
+        lasting(textFile(standbyMark(backed), '', 'a standby archives nothing')),
         ...seen.timers.flatMap((timer) => timerRemoval(timerFilesOf(backed.service, timer))),
       ]),
 ];
@@ -104,14 +105,11 @@ export const backupStages = (
   const { service, config } = input;
   const backed = backedOf(input);
   const stage = (part: string, after: readonly string[], wants: readonly Want[]): readonly DesiredStage[] =>
-    wants.length === 0
-      ? []
-      : [
-          {
-            ...sideStage({ service, name: `${service}/${part}`, timeoutMs: 300_000 }, wants),
-            dependsOn: after,
-          },
-        ];
+    stagesFor(service, `${service}/${part}`, wants).map((one) => ({
+      ...one,
+      timeoutMs: 300_000,
+      dependsOn: after,
+    }));
   if (backed !== undefined && takesNoBackups(input, facts))
     return stage('backups', hasData ? [] : [service], standbyWants(backed, facts, seen));
   const proofs =
@@ -126,7 +124,7 @@ export const backupStages = (
     ? stage('pgbackrest', [`${service}/backups`], serverWants(backed, seen.tls, major))
     : stage('pgbackrest', [], seen.hasServer ? serverRemoval(input) : []);
   if (backed === undefined) {
-    const keys: Want = { kind: 'absent', path: configPathOf(service, config), because: 'it holds keys' };
+    const keys = absent(configPathOf(service, config), 'it holds keys');
     const wants = [
       ...(input.options.clone === undefined ? [] : begunWants(service)),
       ...(seen.timers.includes('backup') ? [keys, ...timerRemoval(timerFilesOf(service, 'backup'))] : []),
@@ -135,9 +133,7 @@ export const backupStages = (
   }
   const wants = [
     ...begunWants(service),
-    ...(backed.isMember
-      ? [{ kind: 'absent', path: standbyMark(backed), because: 'the cluster archives its WAL' } as const]
-      : []),
+    ...(backed.isMember ? [absent(standbyMark(backed), 'the cluster archives its WAL')] : []),
     pgbackrest,
     settingsWant(backed, facts),
     archiveScriptFile(backed, facts),

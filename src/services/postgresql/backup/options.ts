@@ -2,7 +2,7 @@
 import * as z from 'zod';
 import { parseBegin } from '../../../config/begin.ts';
 import { name, parsed } from '../../../config/values.ts';
-import { defaultVerifyMs, parseTarget } from '../../../model/backup.ts';
+import { defaultVerifyMs } from '../../../model/backup.ts';
 import type { AgentConfig } from '../../../model/config.ts';
 import { isLabel, type Repository, repositoryFolderOf } from '../../../model/repository.ts';
 import {
@@ -14,6 +14,7 @@ import {
   orNever,
   plainPath,
   scratchPlace,
+  targetOption,
   text,
   verifyOption,
 } from '../../common/backup-options.ts';
@@ -26,7 +27,7 @@ const endpointOf = (value: string) => {
     : { host, port: Number(port) };
 };
 
-const path = (description: string) =>
+export const pathOption = (description: string) =>
   parsed(
     'text',
     { wanted: 'an absolute path without spaces', example: '/placeholder', description },
@@ -34,11 +35,7 @@ const path = (description: string) =>
   );
 
 export const backupSchema = z.strictObject({
-  target: parsed(
-    'text',
-    described.target,
-    text((value) => (/\p{Cc}|\s$/u.test(value) ? undefined : parseTarget(value))),
-  ),
+  target: targetOption(),
   name: name("the repository's name in the target").optional(),
   endpoint: parsed(
     'text',
@@ -54,7 +51,7 @@ export const backupSchema = z.strictObject({
     .boolean()
     .optional()
     .describe("whether the S3 server's certificate is verified; absent: it is"),
-  ca_file: path("the authority that signed the S3 server's certificate").optional(),
+  ca_file: pathOption("the authority that signed the S3 server's certificate").optional(),
   secret_key: name('the key of the secret that has the S3 access key').optional(),
   full: parsed(
     'text',

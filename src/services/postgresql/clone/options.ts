@@ -1,9 +1,9 @@
 /** The option `clone` of PostgreSQL. Pure. */
+
 import * as z from 'zod';
-import { parsed } from '../../../config/values.ts';
 import { isLabel } from '../../../model/repository.ts';
-import { plainPath, text } from '../../common/backup-options.ts';
 import { cloneFields } from '../../common/clone-option.ts';
+import { pathOption } from '../backup/options.ts';
 
 export const cloneSchema = z.strictObject({
   ...cloneFields({
@@ -12,13 +12,5 @@ export const cloneSchema = z.strictObject({
     exampleId: '20261224-020000F',
     endpoint: /^https:\/\/[\w.-]+(:[1-9]\d{0,4})?\/?$/,
   }),
-  ca_file: parsed(
-    'text',
-    {
-      wanted: 'an absolute path without spaces',
-      example: '/placeholder',
-      description: "the authority that signed the certificate of the origin's S3 server",
-    },
-    text(plainPath),
-  ).optional(),
+  ca_file: pathOption("the authority that signed the certificate of the origin's S3 server").optional(),
 });

@@ -5,6 +5,7 @@ import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { deriveSecret, type Secret } from '../../../model/secret.ts';
 import type { FileWant } from '../../../model/want.ts';
+import { privateFile } from '../../common/wants.ts';
 import { authorityFor, memberTlsMode, sslModeOf } from '../desired-tls.ts';
 import type { Observed } from '../observed.ts';
 import type { Input } from '../options.ts';
@@ -22,17 +23,7 @@ export const passwordFile = (input: Input, facts: Facts): readonly FileWant[] =>
   const path = memberPlacesOf(input).passwords;
   if (password === undefined) return [];
   const content = [`*:*:*:${replicator}:`, password, '\n'];
-  return [
-    {
-      kind: 'file',
-      path,
-      mode: 0o600,
-      ...placesOf(input).own,
-      content,
-      lasting: true,
-      because: 'members log in to each other with it',
-    },
-  ];
+  return [privateFile(path, placesOf(input).own, content, 'members log in to each other with it')];
 };
 
 /** A member's name as a standby, and that of the slots that keep WAL for it. */

@@ -1,6 +1,7 @@
 /** The delayed replica: its setting, the WAL that it must not replay after a failover, and the primary's heartbeat for it. Pure. */
 
 import { isMoving } from '../../../failover/election/outage.ts';
+import { segmentName } from '../../../lib/postgresql-wal.ts';
 import { field } from '../../../model/fields.ts';
 import { declareNote } from '../../../model/note.ts';
 import type { DesiredStage, FileWant, Want } from '../../../model/want.ts';
@@ -14,15 +15,11 @@ import { account, placesOf } from '../places.ts';
 import { line } from '../settings.ts';
 import { memberPlacesOf } from './places.ts';
 import { showLsn, spansOf } from './position.ts';
-import type { Present } from './present.ts';
+import type { Context, Present } from './present.ts';
 import { wasHandedOver } from './rejoin.ts';
 import type { HolderReport } from './reports.ts';
 import { reportBy } from './reports.ts';
-import type { Pass } from './steps.ts';
 import { noteStep, removeStep, sqlStep, untilServer, writeStep } from './steps.ts';
-import { segmentName } from './wal.ts';
-
-type Context = Present & Pass;
 
 /** For the cluster's settings. A reload applies this line, so it is no part of what a restart depends on. */
 export const withApplyDelay = (input: Input, file: FileWant): FileWant => {

@@ -1,7 +1,7 @@
 /** Stage `<service>/drill`: the primary removes the table and the account of a live drill that has ended. Pure. */
 import { postgresqlLedgerSql } from '../../../model/drill-ledger.ts';
 import type { DesiredStage } from '../../../model/want.ts';
-import { sideStage } from '../../common/desired-stage.ts';
+import { stagesFor } from '../../common/desired-stage.ts';
 import type { Present } from './present.ts';
 import { sqlStep } from './steps.ts';
 
@@ -11,9 +11,6 @@ export const drillStages = (present: Present): readonly DesiredStage[] => {
   const stage = `${service}/drill`;
   // If a failover loses this commit, the successor repeats it.
   const statements = ['SET synchronous_commit = local', ...postgresqlLedgerSql.drop];
-  return [
-    sideStage({ service, name: stage, timeoutMs: 60_000 }, [
-      sqlStep({ ...present, stage }, 'ledger', statements, 'the live drill has ended'),
-    ]),
-  ];
+  const step = sqlStep({ ...present, stage }, 'ledger', statements, 'the live drill has ended');
+  return stagesFor(service, stage, [step]);
 };

@@ -10,7 +10,8 @@ import { maxLagSeconds } from '../../../model/verdict.ts';
 import type { Want } from '../../../model/want.ts';
 import { textFile } from '../../common/desired-files.ts';
 import { commandOf } from '../../common/desired-unit.ts';
-import { stopUnit, waitFor } from '../../common/wants.ts';
+import { activeEpoch } from '../../common/replication/record.ts';
+import { doStep, lasting, loadAndStart, stopUnit, waitFor } from '../../common/wants.ts';
 import { restoreScriptPath, restoreWants } from '../backup/desired-fill.ts';
 import { uniqueOf } from '../desired-data.ts';
 import { fillNote } from '../notes.ts';
@@ -26,7 +27,6 @@ import type { Fill, MemberFile } from './observed.ts';
 import { keptPrefix, memberPlacesOf, rewindingName } from './places.ts';
 import { hasJustCopied } from './rejoin.ts';
 import {
-  activeEpoch,
   holderReport,
   incarnationOf,
   memberDiskOf,
@@ -185,10 +185,9 @@ const runWants = ({ stage, input }: Pass, args: readonly string[], because: stri
   const { fillScript: script, fillUnit: unit } = memberPlacesOf(input);
   const text = `[Unit]\nDescription=replace the data of ${input.service}\nStartLimitIntervalSec=0\n\n[Service]\nType=exec\nUser=${account}\nExecStart=:${commandOf(['/bin/sh', script, ...args])}\nSyslogIdentifier=${input.service}\nNoNewPrivileges=yes\n`;
   return [
-    { ...textFile(script, fillScript(input), because), lasting: true },
-    { ...textFile(`/run/systemd/system/${unit}`, text, because), lasting: true },
-    { kind: 'do', step: { id: `${stage}/systemd.reload/${unit}`, kind: 'systemd.reload', because } },
-    { kind: 'do', step: { id: `${stage}/unit.start/${unit}`, kind: 'unit.start', unit, because } },
+    lasting(textFile(script, fillScript(input), because)),
+    lasting(textFile(`/run/systemd/system/${unit}`, text, because)),
+    ...loadAndStart(stage, unit, because),
   ];
 };
 
@@ -197,11 +196,25 @@ const withdrawWants = (pass: Pass): readonly Want[] => {
   const { order, rewinding } = memberPlacesOf(pass.input);
   const because = 'no primary answers for pg_rewind, so this server keeps its data';
   const argv = ['/bin/sh', '-c', '[ -e "$1" ] || rm -f "$2"', 'withdraw', rewinding, order];
-  const id = `${pass.stage}/command.run/withdraw`;
+
   return [
-    { kind: 'do', step: { id, kind: 'command.run', argv, user: account, timeoutMs: 10_000, because } },
+    doStep(pass.stage, 'withdraw', { kind: 'command.run', argv, user: account, timeoutMs: 10_000, because }),
     untilServer(pass, 'it has started', because),
   ];
+};
+
+/** `tries`: how many were begun before this one. */
+const noteTry = (
+  pass: Pass,
+  { server, tries, from }: { server: string; tries: number; from: string },
+): Want => {
+  const notes = fillNote(pass.input.service).write({
+    server,
+    tries: tries + 1,
+    at: pass.facts.at.wall,
+    from,
+  });
+  return noteStep(pass, notes, `it comes from ${from}`);
 };
 
 /** The first data of a physical standby. */
@@ -225,11 +238,7 @@ const sourceCopyWants = (
   const because = `it comes from ${from}`;
   return [
     stopUnit(stage, placesOf(input).unit, 'its data is replaced'),
-    noteStep(
-      pass,
-      fillNote(input.service).write({ server, tries: tries + 1, at: facts.at.wall, from }),
-      because,
-    ),
+    noteTry(pass, { server, tries, from }),
     ...runWants(pass, [bin, 'copy', sourceConninfo(input, from), ''], because),
     waiting(because),
   ];
@@ -287,11 +296,7 @@ export const fillWants = (
       ? []
       : [stopUnit(stage, unit, 'its data is replaced')]),
     ...restoring,
-    noteStep(
-      pass,
-      fillNote(input.service).write({ server, tries: tries + 1, at: facts.at.wall, from: origin }),
-      because,
-    ),
+    noteTry(pass, { server, tries, from: origin }),
     ...runWants(
       pass,
       [

@@ -3,10 +3,10 @@
 import { isReader } from '../../../cluster/readers.ts';
 import { isMoving } from '../../../failover/election/outage.ts';
 import { isOpen, windowAt } from '../../../model/maintenance.ts';
-import { lastKnown } from '../../../model/reading.ts';
 import type { UnitWant, Want } from '../../../model/want.ts';
 import { drainPoolers } from '../../common/replication/sessions.ts';
 import { loweredNote } from '../notes.ts';
+import { markerOf } from '../observed.ts';
 import { asked } from '../settings.ts';
 import { tunedSettings } from '../tuning.ts';
 import { memberPlacesOf } from './places.ts';
@@ -15,8 +15,7 @@ import { memberDiskOf, reportBy, serverOf } from './reports.ts';
 import { noteStep, type Pass, removeStep, writeStep } from './steps.ts';
 
 const configuresLess = ({ input, observed }: Pass): boolean => {
-  const marker = lastKnown(observed.disk)?.value.marker;
-  const values = { ...tunedSettings(input, marker?.kind === 'ok' ? marker.value : {}), ...asked(input) };
+  const values = { ...tunedSettings(input, markerOf(observed) ?? {}), ...asked(input) };
   return Object.entries(defaultLimits).some(
     ([name, preset]) => Number(values[name] ?? preset) < Number(serverOf(observed)?.limits[name]),
   );

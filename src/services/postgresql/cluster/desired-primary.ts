@@ -1,6 +1,7 @@
 /** The wants of the primary: its promotion, its quorum, the replicas' login, and its stop for a switchover. Pure. */
 
 import { nameOfVoter } from '../../../cluster/members/digest.ts';
+import { historyName } from '../../../lib/postgresql-wal.ts';
 import { applicationTimeouts } from '../../../model/postgresql-session.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { scramVerifiers, secretTag } from '../../../model/secret.ts';
@@ -10,6 +11,7 @@ import type { DoWant, Want } from '../../../model/want.ts';
 import { noteActivation, withLease } from '../../common/replication/activation.ts';
 import type { Decided, ReplicationDriver } from '../../common/replication/driver.ts';
 import { inIncarnation, resigningNote, unattachedNote } from '../../common/replication/notes.ts';
+import { activeEpoch } from '../../common/replication/record.ts';
 import { beforeChange, closeSessions } from '../../common/replication/sessions.ts';
 import { evenPaused, refuse } from '../../common/wants.ts';
 import { uniqueOf } from '../desired-data.ts';
@@ -19,14 +21,12 @@ import { asked } from '../settings.ts';
 import { holdingBack } from '../slots/settings.ts';
 import { replicatorPassword } from './connection.ts';
 import { memberPlacesOf, replicator } from './places.ts';
-import { historyName, positions, withTag } from './position.ts';
-import type { Present } from './present.ts';
-import { activeEpoch, isHolder, isPromoting, memberOf, otherWitnesses, reportBy } from './reports.ts';
+import { positions, withTag } from './position.ts';
+import type { Context } from './present.ts';
+import { isHolder, isPromoting, memberOf, otherWitnesses, reportBy } from './reports.ts';
 import { quorumNames, settingSteps } from './role-settings.ts';
 import type { Pass } from './steps.ts';
 import { fenceStep, memberStep, noteStep, removeStep, sqlStep, untilServer, writeStep } from './steps.ts';
-
-type Context = Present & Pass;
 
 /**
  * ms for the last checkpoint before a switchover, and for the shutdown. After that the server is killed, which loses no commit. Both

@@ -4,6 +4,7 @@ import { isReader } from '../../../cluster/readers.ts';
 import { activationOf } from '../../../cluster/record/epochs.ts';
 import type { WitnessNote } from '../../../failover/lossless/testimony.ts';
 import { isCurrent } from '../../../failover/lossless/testimony.ts';
+import { historyName } from '../../../lib/postgresql-wal.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Voter } from '../../../model/roles.ts';
 import type { DoWant, Want } from '../../../model/want.ts';
@@ -11,24 +12,23 @@ import { delayOf } from '../../common/replication/delay.ts';
 import type { Decided } from '../../common/replication/driver.ts';
 import { untilInSync } from '../../common/replication/in-sync.ts';
 import { inIncarnation, isUnattached, unattachedNote, witnessNote } from '../../common/replication/notes.ts';
+import { activeEpoch } from '../../common/replication/record.ts';
 import { evenFull, evenPaused, refuse, stopUnit, waitFor } from '../../common/wants.ts';
 import { placesOf } from '../places.ts';
 import { delayWants, trimWants } from './desired-delay.ts';
 import { orderWants } from './desired-fill.ts';
 import { readerSetting } from './places.ts';
-import { historyName, positions, showPosition, tipOf } from './position.ts';
-import type { Present } from './present.ts';
+import { positions, showPosition, tipOf } from './position.ts';
+import type { Context } from './present.ts';
 import type { Obstacle } from './rejoin.ts';
 import { deadEndOf, isFresh, needsPosition, obstacleOf } from './rejoin.ts';
 import type { HolderReport } from './reports.ts';
-import { activeEpoch, holderReport, memberOf, otherWitnesses, reportBy, witnessNoteOf } from './reports.ts';
+import { holderReport, memberOf, otherWitnesses, reportBy, witnessNoteOf } from './reports.ts';
 import { returnedOf, returnedWants } from './returned.ts';
 import { draining, receivingFrom, settingSteps } from './role-settings.ts';
 import type { Pass } from './steps.ts';
 import { noteStep, removeStep, sqlStep, untilServer } from './steps.ts';
 import { hasCaughtUp } from './testimony.ts';
-
-type Context = Present & Pass;
 
 /** A former primary abstains only until it is given a source. */
 export const attachSteps = (pass: Pass, address: string, because: string, more = {}): readonly DoWant[] => [

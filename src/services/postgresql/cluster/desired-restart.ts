@@ -5,9 +5,10 @@ import { isMoving } from '../../../failover/election/outage.ts';
 import { isOpen, type WindowTimes, windowAt } from '../../../model/maintenance.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { UnitWant } from '../../../model/want.ts';
+import { activeEpoch, voterIds } from '../../common/replication/record.ts';
 import type { ServerState } from './observed.ts';
 import { limitSettings } from './program.ts';
-import { activeEpoch, holderReport, isHolder, memberOf, reportBy, serverOf } from './reports.ts';
+import { holderReport, isHolder, memberOf, reportBy, serverOf } from './reports.ts';
 import type { Pass } from './steps.ts';
 
 type Rule = Pick<UnitWant, 'restart' | 'restartBecause'>;
@@ -29,8 +30,7 @@ const ruleOf = (pass: Pass, server: ServerState | undefined, isPending: boolean)
       ? { restart: 'held', restartBecause: 'its server does not answer yet' }
       : free('it does not run');
   if (isHolder(facts, member?.server)) {
-    if (lastKnown(facts.roles)?.value.voters.at(-1)?.members.length === 1)
-      return free('no other host depends on it');
+    if (voterIds(facts).length === 1) return free('no other host depends on it');
     return server.raised.length > 0 && !isPending && server.leads === undefined
       ? free('only its own restart lowers a limit')
       : { restart: 'held', restartBecause: 'it is the primary: switch over first (agent switchover)' };

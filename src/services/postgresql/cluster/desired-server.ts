@@ -10,7 +10,8 @@ import type { DesiredStage, FileWant, Want } from '../../../model/want.ts';
 import { programWants } from '../../common/desired-program.ts';
 import { ownStage } from '../../common/desired-stage.ts';
 import { create as createEntry } from '../../common/desired-steps.ts';
-import { refuse, waitFor } from '../../common/wants.ts';
+import { activeEpoch } from '../../common/replication/record.ts';
+import { lasting, refuse, waitFor } from '../../common/wants.ts';
 import { beforeCreating } from '../backup/desired.ts';
 import { desired, extensionWants, groundWants } from '../desired.ts';
 import { dataOwnership, uniqueOf } from '../desired-data.ts';
@@ -29,7 +30,7 @@ import type { MemberDisk, MemberFile } from './observed.ts';
 import { memberPlacesOf } from './places.ts';
 import { memberProgram, startFiles } from './program.ts';
 import { rebuildWants } from './rebuild.ts';
-import { activeEpoch, incarnationOf, isClosed, isHolder, memberOf, reportBy, serverOf } from './reports.ts';
+import { incarnationOf, isClosed, isHolder, memberOf, reportBy, serverOf } from './reports.ts';
 import type { Pass } from './steps.ts';
 import { memberStep, removeStep, untilServer } from './steps.ts';
 import { memberCertificateWants, withVerification } from './verification.ts';
@@ -205,7 +206,7 @@ const runningWants = (pass: Pass, single: Program, reads: readonly FileWant[]): 
     ...passwordFile(input, facts),
     ...tornLockWants(pass),
     ...wants.flatMap((want): readonly Want[] => {
-      if (want.kind === 'file') return [{ ...want, lasting: true }];
+      if (want.kind === 'file') return [lasting(want)];
       return want.kind === 'unit'
         ? withLowering(pass, {
             ...governed(pass, want),

@@ -4,13 +4,14 @@
  */
 
 import { isMoving } from '../../../failover/election/outage.ts';
+import { parseLsn } from '../../../lib/postgresql-wal.ts';
 import type { MemberList } from '../../../model/membership.ts';
 import type { DesiredStage } from '../../../model/want.ts';
 import { sideStage } from '../../common/desired-stage.ts';
 import { evenFull, evenPaused } from '../../common/wants.ts';
 import { holdSlot, isReceiverSlot } from '../slots/names.ts';
 import { standbyName } from './connection.ts';
-import { earlier, parseLsn, sharedWith, showLsn, tipOf } from './position.ts';
+import { earlier, sharedWith, showLsn, tipOf } from './position.ts';
 import type { Present } from './present.ts';
 import { reportBy } from './reports.ts';
 import { sqlStep } from './steps.ts';
@@ -55,30 +56,15 @@ const statementsOf = ({ input, facts, server, role }: Present, members: MemberLi
 };
 
 export const slotStage = (present: Present): DesiredStage => {
-  const {
-    input: { service },
-    facts,
-    member,
-  } = present;
+  const { facts, member } = present;
+  const { service } = present.input;
   const stage = `${service}/slots`;
   const statements =
     facts.members.kind === 'known' && member.phase === 'member' && !isMoving(facts)
       ? statementsOf(present, facts.members.value)
       : [];
-  const wants =
-    statements.length === 0
-      ? []
-      : [
-          evenPaused(
-            evenFull(
-              sqlStep(
-                { ...present, stage },
-                'slots',
-                statements,
-                'WAL is kept for the other members, and no longer',
-              ),
-            ),
-          ),
-        ];
+  const because = 'WAL is kept for the other members, and no longer';
+  const step = evenPaused(evenFull(sqlStep({ ...present, stage }, 'slots', statements, because)));
+  const wants = statements.length === 0 ? [] : [step];
   return sideStage({ service, name: stage, timeoutMs: 60_000 }, wants);
 };

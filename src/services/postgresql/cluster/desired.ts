@@ -46,7 +46,7 @@ import { drainWants, fetchWants, followWants, freshWants } from './desired-repli
 import { serverStages } from './desired-server.ts';
 import { slotStage } from './desired-slots.ts';
 import type { Present } from './present.ts';
-import { hasReclaimed, lastHeld, presentOf } from './present.ts';
+import { type Context, hasReclaimed, lastHeld, presentOf } from './present.ts';
 import { forgetStages } from './rebuild.ts';
 import {
   incarnationOf,
@@ -63,7 +63,7 @@ import type { Pass } from './steps.ts';
 import { fenceStep, untilServer } from './steps.ts';
 import { tablespaceProblem } from './verdicts.ts';
 
-const driverOf = (context: Present & Pass): ReplicationDriver => {
+const driverOf = (context: Context): ReplicationDriver => {
   const fence = ({ because }: { readonly because: string }) => [
     fenceStep(context, context.role.local.start, because),
   ];

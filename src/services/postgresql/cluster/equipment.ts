@@ -112,8 +112,7 @@ const perDatabaseMs = 2_000;
 
 /** As of the last reading. `now`: ms since boot. */
 export const observeEquipment = (input: Input, ports: ServicePorts, now: number): Equipment | undefined => {
-  const memory = memories.get(socketOf(input)) ?? { reading: new Refreshed(), everyMs: leastMs };
-  memories.set(socketOf(input), memory);
+  const memory = memories.getOrInsert(socketOf(input), { reading: new Refreshed(), everyMs: leastMs });
   const found = memory.reading.get(now, memory.everyMs, () => read(input, ports));
   memory.everyMs = Math.max(leastMs, (found?.databases ?? 0) * perDatabaseMs);
   return found;

@@ -73,29 +73,9 @@ export interface BasicState {
   readonly isUnused?: true;
 }
 
-export interface ServerState extends BasicState {
+/** What the server answers as one JSON object. */
+export interface ServerDetails {
   readonly version: string;
-  readonly system: string;
-  /** What a standby has replayed, or a primary has flushed. */
-  readonly executed: string;
-  readonly timeline: number;
-  readonly history: string;
-  /** The later timelines of which it has a history file. It tries to follow the last. */
-  readonly later: readonly Span[];
-  readonly oldestWal: bigint;
-  /** How far it has received since its start. */
-  readonly received?: bigint;
-  /** Of the last commit that it has replayed, s. */
-  readonly commitAge?: number;
-
-  readonly segmentBytes: bigint;
-  readonly receives: boolean;
-  /** It has found no more WAL to replay, and no receiver runs. */
-  readonly isWaiting: boolean;
-  /** It receives nothing, and has replayed all that it has. */
-  readonly isDrained: boolean;
-  /** It runs with the cluster's settings. */
-  readonly isMember: boolean;
   /** It has started with `archive_mode`. */
   readonly archives?: boolean;
   /** The fingerprint of the role's settings that it has loaded. */
@@ -117,16 +97,39 @@ export interface ServerState extends BasicState {
   readonly slotState: SlotState;
   /** Besides the built-in ones. A copy cannot replace their directories. */
   readonly tablespaces: readonly string[];
-  /** Of a single server: the databases that have rows in unlogged tables. */
-  readonly unlogged: readonly string[];
-  /** On a primary: a live drill has ended, and its table is still there. */
-  readonly hasStaleLedger?: boolean;
   /** The settings that a standby must not have below its primary's. */
   readonly limits: { readonly [name: string]: number };
   /** Those of them that are higher than configured for that reason. */
   readonly raised: readonly string[];
   /** The agent's slots. A lost one has no position. */
   readonly slots: readonly { readonly name: string; readonly from: string | null }[];
+}
+
+export interface ServerState extends BasicState, ServerDetails {
+  readonly system: string;
+  /** What a standby has replayed, or a primary has flushed. */
+  readonly executed: string;
+  readonly timeline: number;
+  readonly history: string;
+  /** The later timelines of which it has a history file. It tries to follow the last. */
+  readonly later: readonly Span[];
+  readonly oldestWal: bigint;
+  /** How far it has received since its start. */
+  readonly received?: bigint;
+  /** Of the last commit that it has replayed, s. */
+  readonly commitAge?: number;
+  readonly segmentBytes: bigint;
+  readonly receives: boolean;
+  /** It has found no more WAL to replay, and no receiver runs. */
+  readonly isWaiting: boolean;
+  /** It receives nothing, and has replayed all that it has. */
+  readonly isDrained: boolean;
+  /** It runs with the cluster's settings. */
+  readonly isMember: boolean;
+  /** Of a single server: the databases that have rows in unlogged tables. */
+  readonly unlogged: readonly string[];
+  /** On a primary: a live drill has ended, and its table is still there. */
+  readonly hasStaleLedger?: boolean;
 }
 
 /** The primary's answer to a replica's login. */

@@ -4,6 +4,7 @@
  */
 
 import type { Gtids } from '../../../failover/role/types.ts';
+import { parseLsn } from '../../../lib/postgresql-wal.ts';
 export interface Span {
   readonly timeline: number;
   /** Empty for a timeline that no agent began. */
@@ -13,11 +14,6 @@ export interface Span {
 
 /** A position names only the newest timelines, because an entry of the role store has a size limit. */
 const mostSpans = 32;
-
-export const parseLsn = (text: string): bigint => {
-  const [high = '', low = ''] = text.split('/');
-  return (BigInt(`0x${high}`) << 32n) + BigInt(`0x${low}`);
-};
 
 export const earlier = (a: bigint, b: bigint): bigint => (a - b < 0n ? a : b);
 
@@ -41,9 +37,6 @@ export const spansOf = (position: string): readonly Span[] | undefined => {
 };
 
 export const tipOf = (position: string | undefined): Span | undefined => spansOf(position ?? '')?.at(-1);
-
-export const historyName = (timeline: number): string =>
-  `${timeline.toString(16).toUpperCase().padStart(8, '0')}.history`;
 
 /** A promotion copies the parent's history file into the new one, comments too. So a comment at its end tags the next timeline. */
 export const withTag = (history: string, tag: string): string => `${history}# hostkeel ${tag}\n`;

@@ -19,6 +19,7 @@ import { publishDelay } from '../../common/replication/delay.ts';
 import type { OwnServer } from '../../common/replication/in-sync.ts';
 import { isMuted, publishInSync } from '../../common/replication/in-sync.ts';
 import { activationIn, isUnattached, resigningNote } from '../../common/replication/notes.ts';
+import { activeEpoch, voterIds } from '../../common/replication/record.ts';
 import { roleInputOf } from '../../common/replication/role-input.ts';
 import { declinedOrder, inquiriesIn, ordersIn } from '../../common/replication/switchover.ts';
 import { defaultsOf, type Observed } from '../observed.ts';
@@ -31,7 +32,6 @@ import type { MemberFile, ServerState } from './observed.ts';
 import { positions } from './position.ts';
 import { isFresh } from './rejoin.ts';
 import {
-  activeEpoch,
   incarnationOf,
   inProtocol,
   isHolder,
@@ -44,6 +44,7 @@ import {
   witnessNoteOf,
 } from './reports.ts';
 import { quorumNames } from './role-settings.ts';
+import type { Pass } from './steps.ts';
 import type { Standby } from './testimony.ts';
 import { countedPosition, isStray, standbyTestimony } from './testimony.ts';
 
@@ -56,6 +57,9 @@ export interface Present {
   readonly server: ServerState;
   readonly role: RoleInput;
 }
+
+/** What one stage acts on. */
+export type Context = Present & Pass;
 
 /** A source that is written but not loaded yet counts, and so does one that is still loaded. */
 const withPendingSource = (server: ServerState, observed: Observed): ServerState => {
@@ -117,10 +121,7 @@ const reportOf = (seen: Omit<Present, 'role'>) => {
     wanted,
     capable: true,
     commits: !server.readOnly && waits ? 'lossless' : 'async',
-    acknowledges:
-      server.streams &&
-      record?.voters.at(-1)?.members.some(({ instance }) => instance === self) === true &&
-      !isMuted(input, facts),
+    acknowledges: server.streams && voterIds(facts).some((id) => id === self) && !isMuted(input, facts),
     stalled: server.isStalled,
     ...(isStandby && standbyTestimony(opened, standbyOf(seen, opened))),
     ...(fenced !== undefined && { fenced }),

@@ -4,6 +4,7 @@ import { shellWord } from '../../../lib/shell.ts';
 import type { Program } from '../../../model/program.ts';
 import type { FileWant } from '../../../model/want.ts';
 import { textFile } from '../../common/desired-files.ts';
+import { lasting } from '../../common/wants.ts';
 import { fileNames } from '../edits.ts';
 import type { Input } from '../options.ts';
 import { placesOf } from '../places.ts';
@@ -91,11 +92,8 @@ const configText = (input: Input): string =>
 
 /** No rollback may bring back files with which the server starts writable. */
 export const startFiles = (input: Input): readonly FileWant[] => [
-  {
-    ...textFile(memberPlacesOf(input).startScript, startScript(input), 'the server starts as a standby'),
-    lasting: true,
-  },
-  { ...textFile(memberPlacesOf(input).config, configText(input), "the cluster's settings"), lasting: true },
+  lasting(textFile(memberPlacesOf(input).startScript, startScript(input), 'the server starts as a standby')),
+  lasting(textFile(memberPlacesOf(input).config, configText(input), "the cluster's settings")),
 ];
 
 export const memberProgram = (input: Input, single: Program): Program => {

@@ -4,7 +4,6 @@ import { isReader } from '../../../cluster/readers.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { RebuildDecision, RebuildPlan, RebuildView } from '../../../model/rebuild.ts';
-import type { Step } from '../../../model/step.ts';
 import type { Objection } from '../../../model/switchover.ts';
 import type { DesiredStage, Want } from '../../../model/want.ts';
 import { sideStage } from '../../common/desired-stage.ts';
@@ -16,10 +15,11 @@ import {
   rebuildScopeOf,
   refuseRebuild,
 } from '../../common/replication/rebuild-scope.ts';
-import { waitFor } from '../../common/wants.ts';
+import { evenFull, waitFor } from '../../common/wants.ts';
 import type { Observed } from '../observed.ts';
 import type { Input } from '../options.ts';
-import { account, placesOf } from '../places.ts';
+import { placesOf } from '../places.ts';
+import { serverCommand } from '../steps.ts';
 import { donorsOf, orderWants } from './desired-fill.ts';
 import type { MemberFile, ServerState } from './observed.ts';
 import { keptPrefix } from './places.ts';
@@ -52,16 +52,13 @@ const objectionsOf = (
     !isReader(input.config, scope.facts) &&
     server?.streams === true &&
     !otherReplicas(scope).some(({ instance }) => reportBy(input, scope.facts, instance).streams);
+  const alone = {
+    because: 'no other replica receives the commits of the primary',
+    remedy: 'fix another replica first: agent status',
+  };
   return [
     ...[pauses, moving, primaryIsWritable, majority, others].flatMap((find) => find(scope)),
-    ...(isNeeded
-      ? [
-          {
-            because: 'no other replica receives the commits of the primary',
-            remedy: 'fix another replica first: agent status',
-          },
-        ]
-      : []),
+    ...(isNeeded ? [alone] : []),
   ];
 };
 
@@ -162,35 +159,18 @@ export const rebuildWants = (pass: Pass, { server }: MemberFile): readonly Want[
   )
     return undefined;
   const due = (order.toldSince ?? facts.at.mono) + publishedMs;
-  return (facts.peersAsked ?? 0) < due
-    ? [
-        {
-          ...waitFor(
-            'barrier',
-            'the other agents know of the rebuild',
-            ['the other agents'],
-            'one host at a time',
-          ),
-          due,
-        },
-      ]
-    : orderWants(pass, { method: 'copy', keeps: !order.discards }, 'an operator asked for it');
+  if ((facts.peersAsked ?? 0) >= due)
+    return orderWants(pass, { method: 'copy', keeps: !order.discards }, 'an operator asked for it');
+  const until = 'the other agents know of the rebuild';
+  return [{ ...waitFor('barrier', until, ['the other agents'], 'one host at a time'), due }];
 };
 
-export const forgetStages = ({ service }: Input, { rebuild }: Facts): readonly DesiredStage[] => {
+export const forgetStages = (input: Input, { rebuild }: Facts): readonly DesiredStage[] => {
+  const { service } = input;
   if (rebuild?.kind !== 'forget') return [];
   const name = `${service}/forget`;
   const timeoutMs = 3_600_000;
   const argv = ['rm', '-rf', '--one-file-system', '--', ...rebuild.kept];
-  const step: Step = {
-    id: `${name}/command.run/rm`,
-    kind: 'command.run',
-    argv,
-    user: account,
-    directory: '/',
-    timeoutMs,
-    because: 'an operator asked for it',
-    evenFull: true,
-  };
-  return [sideStage({ service, name, timeoutMs }, [{ kind: 'do', step }])];
+  const removal = serverCommand(input, 'rm', { argv, timeoutMs, because: 'an operator asked for it' }, name);
+  return [sideStage({ service, name, timeoutMs }, [evenFull(removal)])];
 };

@@ -2,7 +2,6 @@
 
 import * as z from 'zod';
 import { isReader } from '../../../cluster/readers.ts';
-import { lastActivated } from '../../../cluster/record/epochs.ts';
 import { addressOf } from '../../../cluster/voters/listed.ts';
 import type { BaseFacts } from '../../../engine/profile/profile.ts';
 import type { WitnessNote } from '../../../failover/lossless/testimony.ts';
@@ -11,11 +10,12 @@ import { field } from '../../../model/fields.ts';
 import { peerStatus } from '../../../model/peer.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { declareReport } from '../../../model/report.ts';
-import type { ClaimEntry, Voter } from '../../../model/roles.ts';
+import type { Voter } from '../../../model/roles.ts';
 import type { ServerView } from '../../common/replication/driver.ts';
 import { currentNote, witnessNote } from '../../common/replication/notes.ts';
+import { activeEpoch } from '../../common/replication/record.ts';
 import { isSeenClosed } from '../../common/replication/record-stage.ts';
-import type { Observed } from '../observed.ts';
+import { markerOf, type Observed } from '../observed.ts';
 import type { Input } from '../options.ts';
 import type { BasicState, MemberDisk, MemberFile, ServerState } from './observed.ts';
 
@@ -49,11 +49,6 @@ export const reportBy = ({ service }: Input, facts: BaseFacts, instance: string)
   } = memberReport.fresh(status, service);
   const server = serverReport.fresh(status, service);
   return { ...server, system, oldestWal: BigInt(oldestWal), waitsForList, admitsReplicas, limits };
-};
-
-export const activeEpoch = ({ roles }: BaseFacts): ClaimEntry | undefined => {
-  const record = lastKnown(roles)?.value;
-  return record && lastActivated(record);
 };
 
 export const isHolder = ({ roles }: BaseFacts, server: string | undefined): boolean =>
@@ -98,9 +93,9 @@ export const serverOf = ({ cluster }: Observed): ServerState | undefined =>
 /** The member file, if it describes the data that is here. A blank server's identity is that of its data's marker. */
 export const memberOf = (observed: Observed): MemberFile | undefined => {
   const { member, order } = memberDiskOf(observed) ?? {};
-  const marker = lastKnown(observed.disk)?.value.marker;
-  if (member?.kind !== 'ok' || order?.kind !== 'absent' || marker?.kind !== 'ok') return undefined;
-  return member.value.phase === 'blank' && member.value.server !== marker.value.id ? undefined : member.value;
+  const marker = markerOf(observed);
+  if (member?.kind !== 'ok' || order?.kind !== 'absent' || marker === undefined) return undefined;
+  return member.value.phase === 'blank' && member.value.server !== marker.id ? undefined : member.value;
 };
 
 export const incarnationOf = (facts: BaseFacts, observed: Observed): string | undefined =>

@@ -1,6 +1,8 @@
 /** What a former primary has beyond its successor: it notes that for the verdict, and saves the WAL before a rewind. Pure. */
+
 import { successionOf } from '../../../cluster/record/handovers.ts';
 import type { BaseFacts } from '../../../engine/profile/profile.ts';
+import { segmentName } from '../../../lib/postgresql-wal.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Want } from '../../../model/want.ts';
 import { isUnattached } from '../../common/replication/notes.ts';
@@ -14,7 +16,6 @@ import { savedPrefix } from './places.ts';
 import { divergence, positions, sharedWith, tipOf } from './position.ts';
 import { holderReport, memberOf, serverOf } from './reports.ts';
 import type { Pass } from './steps.ts';
-import { segmentName } from './wal.ts';
 
 interface Returned {
   /** The epoch that succeeded its own. */

@@ -7,6 +7,8 @@ import { shareOf } from '../../common/desired-files.ts';
 import { mib } from '../../common/options.ts';
 import { limitSecondsOf } from '../../common/replication/backlog-option.ts';
 import { mutedVoters } from '../../common/replication/in-sync.ts';
+import { activeEpoch, voterIds } from '../../common/replication/record.ts';
+import { doStep } from '../../common/wants.ts';
 import { hashOf } from '../desired-files.ts';
 import { signalledNote } from '../notes.ts';
 import { defaultsOf } from '../observed.ts';
@@ -16,7 +18,7 @@ import { copyingFrom, endWorker } from '../slots/settings.ts';
 import { isTuned, tunedWalSize } from '../tuning.ts';
 import { conninfoOf, standbyName } from './connection.ts';
 import { memberPlacesOf } from './places.ts';
-import { activeEpoch, memberDiskOf, serverOf } from './reports.ts';
+import { memberDiskOf, serverOf } from './reports.ts';
 import type { Pass } from './steps.ts';
 import { noteStep, sqlStep, writeStep } from './steps.ts';
 
@@ -36,10 +38,9 @@ export const noStandby = 'hostkeel-promotes';
 
 export const quorumNames = ({ input, facts }: Pick<Pass, 'input' | 'facts'>): string => {
   const excluded = [lastKnown(facts.identity)?.value.instance, ...mutedVoters(input, facts)];
-  const voters = lastKnown(facts.roles)?.value.voters.at(-1)?.members ?? [];
-  const names = voters
-    .filter(({ instance }) => !excluded.includes(instance))
-    .map(({ instance }) => standbyName(instance));
+  const names = voterIds(facts)
+    .filter((instance) => !excluded.includes(instance))
+    .map(standbyName);
   return `ANY ${activeEpoch(facts)?.lossless?.acks ?? 1} (${names.join(', ') || `"${noStandby}"`})`;
 };
 
@@ -103,10 +104,7 @@ export const settingSteps = (pass: Pass, values: Values, because: string): reado
     const argv = ['systemctl', 'kill', '--kill-who=main', '--signal=SIGHUP', placesOf(input).unit];
     return [
       ...writing,
-      {
-        kind: 'do',
-        step: { id: `${stage}/command.run/reload`, kind: 'command.run', argv, timeoutMs: 10_000, because },
-      },
+      doStep(stage, 'reload', { kind: 'command.run', argv, timeoutMs: 10_000, because }),
       noteStep(pass, notes, because),
     ];
   }

@@ -2,6 +2,7 @@
 
 import type { ServicePorts } from '../../../engine/profile/ports.ts';
 import type { Row } from '../../../host/sql/port.ts';
+import { historyName, nextRecord, parseLsn, segmentStart } from '../../../lib/postgresql-wal.ts';
 import type { CallContext } from '../../../model/call.ts';
 import { postgresqlLedgerSql } from '../../../model/drill-ledger.ts';
 import { caughtUpSeconds } from '../../../model/switchover.ts';
@@ -10,12 +11,11 @@ import type { Input } from '../options.ts';
 import { placesOf } from '../places.ts';
 import { slotStateSql, syncSettings } from '../slots/state.ts';
 import { sourceIn } from './connection.ts';
-import type { BasicState, ServerState } from './observed.ts';
+import type { BasicState, ServerDetails, ServerState } from './observed.ts';
 import { checkpointSession, leadSetting, memberPlacesOf, replicator, standbySlotPrefix } from './places.ts';
-import { earlier, historyName, parseLsn, positionAt, tipOf } from './position.ts';
+import { earlier, positionAt, tipOf } from './position.ts';
 import { limitSettings } from './program.ts';
 import { roleSettings } from './role-settings.ts';
-import { nextRecord, segmentStart } from './wal.ts';
 
 const list = (names: readonly string[]): string => names.map((name) => `'${name}'`).join();
 
@@ -60,28 +60,6 @@ const detailsQuery = `WITH settings AS (SELECT * FROM pg_settings) SELECT json_b
 const unloggedQuery = `SELECT coalesce(json_agg(DISTINCT datname), '[]') AS names
   FROM pg_database, concat('base/', oid, '/') AS folder, pg_ls_dir(folder, true, false) AS file
   WHERE CASE WHEN file ~ '_init$' THEN (pg_stat_file(folder || left(file, -5), true)).size > (pg_stat_file(folder || file, true)).size END`;
-
-type Details = Pick<
-  ServerState,
-  | 'version'
-  | 'archives'
-  | 'roleLoaded'
-  | 'overridden'
-  | 'standbyNames'
-  | 'commitsWait'
-  | 'exempt'
-  | 'acknowledgers'
-  | 'isStalled'
-  | 'redo'
-  | 'redoTimeline'
-  | 'isCheckpointing'
-  | 'hasReplicator'
-  | 'limits'
-  | 'raised'
-  | 'slots'
-  | 'slotState'
-  | 'tablespaces'
->;
 
 interface Keeping {
   readonly kept?: boolean;
@@ -147,15 +125,11 @@ export const readBasicState = async (
   basicOf(Object.assign({}, ...(await ask(input, ports, ctx, startupQuery, progressQuery))));
 
 /** In the protocol's sense, so also the primary of a physical standby. */
-export const isWritable = async (input: Input, ports: ServicePorts, ctx: CallContext): Promise<boolean> =>
-  (
-    await ask(
-      input,
-      ports,
-      ctx,
-      `SELECT pg_is_in_recovery() AND coalesce(current_setting('${leadSetting}', true), '') = '' AS standby`,
-    )
-  )[0]?.['standby'] === 'f';
+export const isWritable = async (input: Input, ports: ServicePorts, ctx: CallContext): Promise<boolean> => {
+  const query = `SELECT pg_is_in_recovery() AND coalesce(current_setting('${leadSetting}', true), '') = '' AS standby`;
+  const [row] = await ask(input, ports, ctx, query);
+  return row?.['standby'] === 'f';
+};
 
 /** The startup process has found no more WAL, and no receiver runs. */
 const isIdle = (row: Row): boolean =>
@@ -168,16 +142,8 @@ const readRow = async (
   ctx: CallContext,
   tries = 3,
 ): Promise<Row> => {
-  const rows = await ask(
-    input,
-    ports,
-    ctx,
-    detailsQuery,
-    'IDENTIFY_SYSTEM',
-    startupQuery,
-    progressQuery,
-    'IDENTIFY_SYSTEM',
-  );
+  const queries = [detailsQuery, 'IDENTIFY_SYSTEM', startupQuery, progressQuery, 'IDENTIFY_SYSTEM'];
+  const rows = await ask(input, ports, ctx, ...queries);
   const row: Row = Object.assign({}, ...rows);
   const hasMoved = rows[1]?.['timeline'] !== row['timeline'];
   const isLooking = row['standby'] === 't' && row['conninfo'] === '' && !isIdle(row);
@@ -244,7 +210,7 @@ export const readServerState = async (
   const [unlogged] = isMember ? [] : await ask(input, ports, ctx, unloggedQuery);
   const receives = basic.readOnly && (row['conninfo'] !== '' || row['receiver'] !== null);
   return {
-    ...(JSON.parse(String(row['details'])) as Details),
+    ...(JSON.parse(String(row['details'])) as ServerDetails),
     ...basic,
     system: String(row['systemid']),
     executed: positionAt(timeline, history, end),

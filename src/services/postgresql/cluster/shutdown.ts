@@ -1,10 +1,10 @@
 /** Reads a primary's last position from its control file, as that was when its unit stopped. Pure. */
 
+import { parseLsn } from '../../../lib/postgresql-wal.ts';
 import { shellWord } from '../../../lib/shell.ts';
 import type { Input } from '../options.ts';
 import { placesOf } from '../places.ts';
 import { memberPlacesOf } from './places.ts';
-import { parseLsn } from './position.ts';
 
 export interface Shutdown {
   /** systemd's id of the start that ended with it. */

@@ -8,7 +8,7 @@ import type { Text } from '../../../model/secret.ts';
 import type { SqlTarget, StepKinds } from '../../../model/step.ts';
 import type { DoWant, WaitWant } from '../../../model/want.ts';
 import { note, write } from '../../common/desired-steps.ts';
-import { waitFor } from '../../common/wants.ts';
+import { doStep, removeForGood, waitFor } from '../../common/wants.ts';
 import type { Observed } from '../observed.ts';
 import type { Input } from '../options.ts';
 import { account, placesOf } from '../places.ts';
@@ -33,25 +33,20 @@ export const sqlStep = (
     replies,
     ...limits
   }: Pick<StepKinds['sql.run'], 'notAfter' | 'attemptMs'> & Pick<SqlTarget, 'replies'> = {},
-): DoWant => ({
-  kind: 'do',
-  step: {
-    id: `${stage}/sql.run/${subject}`,
+): DoWant =>
+  doStep(stage, subject, {
     kind: 'sql.run',
     target: { ...memberPlacesOf(input).target, ...(replies && { replies }) },
     statements: statements.map((one) => (typeof one === 'string' ? [one] : one)),
     because,
     ...limits,
-  },
-});
+  });
 
 export const writeStep = ({ stage }: Pass, path: string, text: string, because: string): DoWant =>
   write(stage, path, account, text, because);
 
-export const removeStep = ({ stage }: Pass, path: string, because: string): DoWant => ({
-  kind: 'do',
-  step: { id: `${stage}/file.remove/${path}`, kind: 'file.remove', path, lasting: true, because },
-});
+export const removeStep = ({ stage }: Pass, path: string, because: string): DoWant =>
+  removeForGood(stage, path, because);
 
 export const noteStep = ({ stage }: Pass, notes: NoteWrites, because: string): DoWant => ({
   kind: 'do',
@@ -89,15 +84,12 @@ export const fenceStep = (
   start: string,
   because: string,
   withinMs: number = enforcement.fenceMs,
-): DoWant => ({
-  kind: 'do',
-  step: {
-    id: `${stage}/server.close/${start}`,
+): DoWant =>
+  doStep(stage, start, {
     kind: 'server.close',
     ...fencingOf(input, logicalSenders(observed)),
     start,
     withinMs,
     because,
     evenPaused: true,
-  },
-});
+  });

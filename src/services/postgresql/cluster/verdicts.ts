@@ -9,6 +9,7 @@ import { maxLagSeconds } from '../../../model/verdict.ts';
 import type { CheckVerdict } from '../../common/check-verdict.ts';
 import { defineCheck } from '../../common/check-verdict.ts';
 import { delayOf } from '../../common/replication/delay.ts';
+import { activeEpoch } from '../../common/replication/record.ts';
 import type { Recorded, RecordedRole } from '../../common/replication/recorded-role.ts';
 import { recordedRole } from '../../common/replication/recorded-role.ts';
 import { lagMeasure } from '../../common/verdicts.ts';
@@ -18,7 +19,7 @@ import { slotsVerdict } from '../slots/verdict.ts';
 import type { BasicState, PrimaryAnswer, ServerState } from './observed.ts';
 import { divergence, isFurther } from './position.ts';
 import { obstacleOf } from './rejoin.ts';
-import { activeEpoch, holderReport, inProtocol, isStandbyCluster, memberOf } from './reports.ts';
+import { holderReport, inProtocol, isStandbyCluster, memberOf } from './reports.ts';
 
 type Decided = Extract<RecordedRole, { readonly epoch: number }>;
 

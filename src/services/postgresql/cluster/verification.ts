@@ -10,7 +10,7 @@ import type { Want } from '../../../model/want.ts';
 import { usesOf } from '../../../tls/certificates.ts';
 import type { TlsSource } from '../../../tls/sources.ts';
 import type { CheckVerdict } from '../../common/check-verdict.ts';
-import { textFile } from '../../common/desired-files.ts';
+import { absent, lasting, privateFile, rootFile } from '../../common/wants.ts';
 import { memberAuthorityLine } from '../desired-tls.ts';
 import { editsIn, parseWritten } from '../edits.ts';
 import { type Observed, textsOf } from '../observed.ts';
@@ -100,15 +100,15 @@ export const memberCertificateWants = (input: Input, facts: Seen, observed: Obse
   const postures = posturesOf(input, facts, observed).map(({ posture }) => posture);
   const isDemanded = postures.includes('demands');
   if (postures.includes('refuses') && !isDemanded)
-    return [{ kind: 'absent', path: certificate, because: `a member with its own ${caSetting} refuses it` }];
+    return [absent(certificate, `a member with its own ${caSetting} refuses it`)];
   const [own] = seen?.material.certificates ?? [];
   if (seen === undefined || own === undefined || !(isDemanded || seen.isOnDisk || isWanted(input, observed)))
     return [];
-  const file = (path: string) =>
-    ({ ...textFile(path, '', 'members log in to each other with certificates'), lasting: true }) as const;
+  const because = 'members log in to each other with certificates';
+  const trust = seen.material.authorities.map(({ pem }) => pem);
   return [
-    { ...file(authority), content: seen.material.authorities.map(({ pem }) => pem) },
-    { ...file(certificate), content: [own.key, own.chain], mode: 0o600, ...placesOf(input).own },
+    lasting(rootFile(authority, trust, because)),
+    privateFile(certificate, placesOf(input).own, [own.key, own.chain], because),
   ];
 };
 

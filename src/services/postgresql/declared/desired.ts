@@ -1,4 +1,5 @@
 /** The stages that change the declared databases and users. Pure. */
+
 import { serverReport } from '../../../failover/role/server-report.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { Text } from '../../../model/secret.ts';
@@ -6,7 +7,7 @@ import type { DesiredStage, Want } from '../../../model/want.ts';
 import { differenceStages } from '../../common/declared/stages.ts';
 import { uniqueOf } from '../desired-data.ts';
 import type { Input } from '../options.ts';
-import { socketOf } from '../places.ts';
+import { superuserSql } from '../steps.ts';
 import type { Catalog } from './catalog.ts';
 import { type Change, changesOf } from './changes.ts';
 import { passwordStatements } from './passwords.ts';
@@ -20,26 +21,15 @@ const atOnce = (statements: Statements): Statements => ['BEGIN', ...statements, 
 
 const wantsOf = (input: Input, facts: Facts, change: Change): readonly Want[] => {
   const { subject, statements, login, grants = [], limits = [], because } = change;
+  const stage = `${input.service}/${subject}`;
+  const how = { notAfter: facts.at.mono + patienceMs, logged: true, because } as const;
   const run = (part: string, all: Statements, database = 'postgres'): readonly Want[] =>
     all.length === 0
       ? []
-      : [
-          {
-            kind: 'do',
-            step: {
-              id: `${input.service}/${subject}/sql.run/${part}`,
-              kind: 'sql.run',
-              target: { socket: socketOf(input), database },
-              statements: ['SET lock_timeout = 1000', ...all].map((statement) => [statement].flat()),
-              notAfter: facts.at.mono + patienceMs,
-              logged: true,
-              because,
-            },
-          },
-        ];
+      : [superuserSql(input, stage, part, ['SET lock_timeout = 1000', ...all], { ...how, database })];
   // A step that fails ends its stage, so each try begins with another database.
   const databases = [...Map.groupBy(grants, ({ database }) => database)];
-  const first = (facts.state.stages[`${input.service}/${subject}`]?.failures ?? 0) % (databases.length || 1);
+  const first = (facts.state.stages[stage]?.failures ?? 0) % (databases.length || 1);
   return [
     ...run('declared', statements),
     ...run(

@@ -1,4 +1,5 @@
 /** Reads the declared databases and users from this host's server. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Files } from '../../../host/files/port.ts';
 import type { Row, Sql } from '../../../host/sql/port.ts';
@@ -7,6 +8,7 @@ import { literal } from '../../../lib/postgresql-quote.ts';
 import type { CallContext } from '../../../model/call.ts';
 import { ProviderError } from '../../../model/errors.ts';
 import { databasesOf } from '../../common/declared/options.ts';
+import { list } from '../forecast/query.ts';
 import { databaseOf, type Input } from '../options.ts';
 import { socketOf } from '../places.ts';
 import { type Catalog, createdMark, type HbaRule, ownerRoleOf } from './catalog.ts';
@@ -16,8 +18,6 @@ import { type User, usersOf } from './options.ts';
 import { accountTable, verifierDigest } from './passwords.ts';
 
 const among = (names: readonly string[]): string => `IN (${names.map(literal).join(', ') || 'NULL'})`;
-
-const list = (query: string): string => `(SELECT coalesce(json_agg(one), '[]') FROM (${query}) one)`;
 
 const attributes = Object.entries({
   rolsuper: 'SUPERUSER',

@@ -115,8 +115,7 @@ export const readPremises = async (
   ctx: CallContext,
 ): Promise<Answers> => {
   const catalog = await ask<Catalog>(sql, input, 'postgres', catalogQuery, ctx);
-  const memory = memories.get(sql) ?? { reading: new Refreshed(), unlogged: [] };
-  memories.set(sql, memory);
+  const memory = memories.getOrInsert(sql, { reading: new Refreshed(), unlogged: [] });
   const everyMs = Math.max(leastMs, catalog.databases.length * perDatabaseMs);
   const read = () => readUnlogged(sql, input, catalog.databases, memory.unlogged);
   memory.unlogged = memory.reading.get(now, everyMs, read) ?? [];

@@ -1,12 +1,13 @@
 /** Stage `<service>/subscriptions`: the primary makes each subscription's commits wait for a replica. Pure. */
+
 import { premisesReport } from '../../../failover/premises/report.ts';
 import { serverReport } from '../../../failover/role/server-report.ts';
 import { someNames } from '../../../lib/some-names.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { DesiredStage } from '../../../model/want.ts';
-import { sideStage } from '../../common/desired-stage.ts';
+import { stagesFor } from '../../common/desired-stage.ts';
 import type { Input } from '../options.ts';
-import { socketOf } from '../places.ts';
+import { superuserSql } from '../steps.ts';
 import { type Answers, isHasty } from './observe.ts';
 
 /**
@@ -30,14 +31,10 @@ export const subscriptionStages = (
   if (!isDue || subscriptions.length === 0 || serverReport.own(facts, service).readOnly !== false) return [];
   const name = `${service}/subscriptions`;
   const names = someNames(subscriptions.map((one) => `${one.name} in ${one.database}`));
-  const step = {
-    id: `${name}/sql.run/wait`,
-    kind: 'sql.run',
-    target: { socket: socketOf(input), database: 'postgres' },
-    statements: statements.map((one) => [one]),
+  const step = superuserSql(input, name, 'wait', statements, {
     because: `a failover would lose the rows that a subscription has confirmed (${names})`,
     logged: true,
     event: `${service}: the commits of a subscription now wait for a replica (${names})`,
-  } as const;
-  return [sideStage({ service, name, timeoutMs: 60_000 }, [{ kind: 'do', step }])];
+  });
+  return stagesFor(service, name, [step]);
 };

@@ -2,13 +2,16 @@
  * Stage `<service>/slot-copies`: clears the way for PostgreSQL to copy the primary's failover slots. By itself it copies a slot only
  * once the consumer has passed the oldest position that a slot of the standby keeps, and a consumer that is away never does. Pure.
  */
+
 import { isMoving } from '../../../failover/election/outage.ts';
 import { isCurrentCopy, slotDetailsReport } from '../../../failover/switchover/slots.ts';
+import { parseLsn } from '../../../lib/postgresql-wal.ts';
 import { peerStatus } from '../../../model/peer.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { DoWant } from '../../../model/want.ts';
 import { note } from '../../common/replication/steps.ts';
-import { earlier, parseLsn, showLsn, tipOf } from '../cluster/position.ts';
+import { inquiriesIn } from '../../common/replication/switchover.ts';
+import { earlier, showLsn, tipOf } from '../cluster/position.ts';
 import { type Pass, sqlStep } from '../cluster/steps.ts';
 import { slotRefreshNote } from '../notes.ts';
 import { dropIfIdle, holdSlot, slotNamed } from './names.ts';
@@ -61,8 +64,7 @@ const holdWants = (context: Context): readonly DoWant[] => {
 const refreshWants = (context: Context): readonly DoWant[] => {
   const { stage, input, facts } = context;
   const self = lastKnown(facts.identity)?.value.instance;
-  const inquiries = [facts.inquiry, ...facts.peers.map(({ status }) => status?.inquiry)];
-  const inquiry = inquiries.find((one) => one !== undefined && one.to === self);
+  const inquiry = inquiriesIn(facts).find(({ to }) => to === self);
   const refreshed = slotRefreshNote(input.service);
   if (inquiry === undefined || refreshed.read(facts.state).inquiry === inquiry.id) return [];
   const { slotDetails } = slotDetailsReport.anyAge(peerStatus(facts, inquiry.from), input.service);

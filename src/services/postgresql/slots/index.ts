@@ -1,7 +1,7 @@
 /** What a cluster's member does for logical slots. It changes nothing while no slot has `failover`. Pure. */
 import type { ServerWatch } from '../../../model/server-watch.ts';
 import type { DesiredStage } from '../../../model/want.ts';
-import { sideStage } from '../../common/desired-stage.ts';
+import { stagesFor } from '../../common/desired-stage.ts';
 import { evenFull, evenPaused } from '../../common/wants.ts';
 import { memberPlacesOf } from '../cluster/places.ts';
 import type { Present } from '../cluster/present.ts';
@@ -16,10 +16,8 @@ export const failoverSlotStages = (present: Present): readonly DesiredStage[] =>
   Object.entries({ 'receiver-slots': receiverWants, 'slot-copies': copyWants }).flatMap(([part, wantsOf]) => {
     const { service } = present.input;
     const stage = `${service}/${part}`;
-    const wants = wantsOf({ ...present, stage })
-      .map(evenPaused)
-      .map(evenFull);
-    return wants.length === 0 ? [] : [sideStage({ service, name: stage, timeoutMs: 60_000 }, wants)];
+    const wants = wantsOf({ ...present, stage });
+    return stagesFor(service, stage, wants.map(evenPaused).map(evenFull));
   });
 
 /** Its answer changes when a failover slot or a copy comes or goes, and when a receiver does. */

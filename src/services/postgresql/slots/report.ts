@@ -1,15 +1,17 @@
 /** What members tell each other about failover slots, and who takes part in carrying them. Pure. */
+
 import * as z from 'zod';
 import type { BaseFacts } from '../../../engine/profile/profile.ts';
 import { serverReport } from '../../../failover/role/server-report.ts';
 import { type SlotDetails, slotDetailsReport } from '../../../failover/switchover/slots.ts';
+import { parseLsn } from '../../../lib/postgresql-wal.ts';
 import { field } from '../../../model/fields.ts';
 import { peerStatus } from '../../../model/peer.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { declareReport, type Published } from '../../../model/report.ts';
+import { voterIds } from '../../common/replication/record.ts';
 import { standbyName } from '../cluster/connection.ts';
 import type { ServerState } from '../cluster/observed.ts';
-import { parseLsn } from '../cluster/position.ts';
 import { holderReport, isHolder, memberOf } from '../cluster/reports.ts';
 import type { Observed } from '../observed.ts';
 import type { Input } from '../options.ts';
@@ -45,9 +47,7 @@ export const slotsBy = ({ input, facts }: Cluster, instance: string) =>
   slotReport.anyAge(peerStatus(facts, instance), input.service);
 
 export const otherVoters = ({ roles, identity }: BaseFacts): readonly string[] =>
-  (lastKnown(roles)?.value.voters.at(-1)?.members ?? [])
-    .map(({ instance }) => instance)
-    .filter((instance) => instance !== lastKnown(identity)?.value.instance);
+  voterIds({ roles }).filter((instance) => instance !== lastKnown(identity)?.value.instance);
 
 /** A former primary's own slots follow no consumer. */
 const failoverSlotsOf = ({ facts, observed, server }: Seen): readonly Slot[] =>

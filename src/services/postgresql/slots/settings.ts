@@ -1,7 +1,9 @@
 /** The settings by which replicas copy failover slots, and a primary holds changes back until no failover can take them back. Pure. */
+
 import { mutedVoters } from '../../common/replication/in-sync.ts';
+import { activeEpoch } from '../../common/replication/record.ts';
 import { standbyName } from '../cluster/connection.ts';
-import { activeEpoch, serverOf } from '../cluster/reports.ts';
+import { serverOf } from '../cluster/reports.ts';
 import { asked } from '../settings.ts';
 import { receiverSlot, slotNamed } from './names.ts';
 import { carriesSlots, offerTo, otherVoters, type Seen, slotsInTheWay } from './report.ts';

@@ -1,8 +1,9 @@
 /** The check `slots`: consumers that fall behind, slots that a failover would lose, and slots that stayed on a replica. Pure. */
+import { parseLsn } from '../../../lib/postgresql-wal.ts';
 import { showSize } from '../../../lib/quantity.ts';
 import { docPage } from '../../../model/remedies.ts';
 import { type CheckVerdict, defineCheck } from '../../common/check-verdict.ts';
-import { parseLsn, tipOf } from '../cluster/position.ts';
+import { tipOf } from '../cluster/position.ts';
 import { isHolder, memberDiskOf, memberOf, reportBy } from '../cluster/reports.ts';
 import { reservedConnections } from '../tuning.ts';
 import { consumerSlots } from './names.ts';

@@ -1,8 +1,10 @@
 /** Stage `<service>/source`: the primary runs the unit that follows a source by logical replication. Pure. */
+
 import type { DesiredStage, Want } from '../../../model/want.ts';
 import { textFile } from '../../common/desired-files.ts';
 import { runningUnit, sideStage } from '../../common/desired-stage.ts';
 import { unitPathOf } from '../../common/desired-timer.ts';
+import { absent, removeForGood } from '../../common/wants.ts';
 import { commandUnit } from '../backup/desired-timers.ts';
 import { hashOf } from '../desired-files.ts';
 import type { Input } from '../options.ts';
@@ -36,26 +38,14 @@ export const sourceStage = (input: Input, isPrimary: boolean): DesiredStage => {
     { restart: 'free', restartBecause: 'replication goes on without it' },
     because,
   );
-  const passwordFile = passwordFileOf(input);
+
   const wants: readonly Want[] =
     isPrimary && isLogical(input)
       ? [file, { ...running, noWayBack: true }]
       : [
           { ...running, running: false, ifPresent: true },
-          // No copy of it is kept for a rollback.
-          {
-            kind: 'do',
-            step: {
-              id: `${service}/file.remove/${passwordFile}`,
-              kind: 'file.remove',
-              path: passwordFile,
-              lasting: true,
-              because,
-            },
-          },
-          { kind: 'absent', path: authoritiesFileOf(input), because },
-          { kind: 'absent', path: statusPath, because },
-          { kind: 'absent', path: file.path, because },
+          removeForGood(service, passwordFileOf(input), because),
+          ...[authoritiesFileOf(input), statusPath, file.path].map((path) => absent(path, because)),
         ];
   return sideStage({ service, name: `${service}/source`, timeoutMs: 60_000 }, wants);
 };

@@ -10,14 +10,11 @@ import { orderWants } from '../cluster/desired-fill.ts';
 import { drainWants } from '../cluster/desired-replica.ts';
 import { leadSetting } from '../cluster/places.ts';
 import { isFurther } from '../cluster/position.ts';
-import type { Present } from '../cluster/present.ts';
+import type { Context, Present } from '../cluster/present.ts';
 import { isStandbyCluster, reportBy } from '../cluster/reports.ts';
 import { receivingFrom, settingSteps } from '../cluster/role-settings.ts';
-import type { Pass } from '../cluster/steps.ts';
 import { noteStep, untilServer } from '../cluster/steps.ts';
 import { candidatesIn, isPhysical, sourceConninfo } from './link.ts';
-
-type Context = Present & Pass;
 
 const isFirstClaim = ({ member }: Present, decision: RoleDecision): boolean =>
   member.phase === 'blank' && decision.kind === 'create' && decision.entry.key.startsWith('writer/');

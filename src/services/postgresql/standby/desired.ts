@@ -1,19 +1,21 @@
 /** Stage `<service>/source` of a physical standby: every server of the source keeps WAL for it, because it may follow any. Pure. */
 
 import { isMoving } from '../../../failover/election/outage.ts';
+import { parseLsn } from '../../../lib/postgresql-wal.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { DesiredStage, Want } from '../../../model/want.ts';
-import { sideStage } from '../../common/desired-stage.ts';
+import { stagesFor } from '../../common/desired-stage.ts';
+import { activeEpoch } from '../../common/replication/record.ts';
 import { evenPaused, waitFor } from '../../common/wants.ts';
 import type { SourceServer } from '../cluster/observed.ts';
 import { standbySlotPrefix } from '../cluster/places.ts';
-import { earlier, parseLsn, showLsn } from '../cluster/position.ts';
-import { activeEpoch, otherWitnesses, reportBy, serverOf } from '../cluster/reports.ts';
+import { earlier, showLsn } from '../cluster/position.ts';
+import { otherWitnesses, reportBy, serverOf } from '../cluster/reports.ts';
 import type { Pass } from '../cluster/steps.ts';
 import { sqlStep } from '../cluster/steps.ts';
 import type { Observed } from '../observed.ts';
 import type { Input } from '../options.ts';
-import { account } from '../places.ts';
+import { serverCommand } from '../steps.ts';
 import { conflictOf, endOf, slotOf, sourceConninfo } from './link.ts';
 import { linkProblem } from './verdict.ts';
 
@@ -49,16 +51,8 @@ const slotWants = (pass: Pass, { host, keepsFrom, isReader }: SourceServer): rea
     `--dbname=${sourceConninfo(input, host)} replication=database`,
     `--command=${statements.join('; ')}`,
   ];
-  const step = {
-    id: `${stage}/command.run/${host}`,
-    kind: 'command.run',
-    argv,
-    user: account,
-    directory: '/',
-    timeoutMs: 15_000,
-    because: `${host} keeps WAL for this cluster, and no longer`,
-  } as const;
-  return [evenPaused({ kind: 'do', step })];
+  const because = `${host} keeps WAL for this cluster, and no longer`;
+  return [evenPaused(serverCommand(input, host, { argv, timeoutMs: 15_000, because }, stage))];
 };
 
 export const sourceStages = (input: Input, facts: Facts, observed: Observed): readonly DesiredStage[] => {
@@ -71,31 +65,20 @@ export const sourceStages = (input: Input, facts: Facts, observed: Observed): re
     primary !== undefined && (server === undefined || conflictOf(server, primary) === undefined);
   const problem =
     server?.leads !== undefined && !server.streams ? linkProblem(input, observed, server) : undefined;
-  const wants: readonly Want[] = [
-    ...(activeEpoch(facts)?.standby &&
+  const keepsWal =
+    activeEpoch(facts)?.standby &&
     server?.streams &&
-    server.slotState.all.some(({ name }) => name.startsWith(standbySlotPrefix))
-      ? [
-          sqlStep(
-            pass,
-            'slots',
-            [dropping(standbySlotPrefix)],
-            'a demoted cluster keeps no WAL for its successor',
-          ),
-        ]
-      : []),
+    server.slotState.all.some(({ name }) => name.startsWith(standbySlotPrefix));
+  const demoted = 'a demoted cluster keeps no WAL for its successor';
+  const until = (because: string): Want => ({
+    ...waitFor('barrier', 'it follows the source', ['the source'], because),
+    idle: true,
+    due: facts.at.mono + againMs,
+  });
+  const wants = [
+    ...(keepsWal ? [sqlStep(pass, 'slots', [dropping(standbySlotPrefix)], demoted)] : []),
     ...(isFollowed ? servers.flatMap((one) => slotWants(pass, one)) : []),
-    ...(problem === undefined
-      ? []
-      : [
-          {
-            ...waitFor('barrier', 'it follows the source', ['the source'], problem),
-            idle: true as const,
-            due: facts.at.mono + againMs,
-          },
-        ]),
+    ...(problem === undefined ? [] : [until(problem)]),
   ];
-  return wants.length === 0 || isMoving(facts)
-    ? []
-    : [sideStage({ service, name: pass.stage, timeoutMs: 60_000 }, wants)];
+  return isMoving(facts) ? [] : stagesFor(service, pass.stage, wants);
 };

@@ -1,12 +1,11 @@
 /** The pooler's wants. They follow the router's, so that no problem of theirs keeps it from routing. Pure. */
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
-import type { Text } from '../../../model/secret.ts';
 import type { FileWant, Want } from '../../../model/want.ts';
 import { textFile } from '../../common/desired-files.ts';
 import { runningUnit } from '../../common/desired-stage.ts';
 import { fingerprintOf } from '../../common/fingerprint.ts';
-import { refuse, rootFile, waitFor } from '../../common/wants.ts';
+import { absent, lasting, misconfigured, removeForGood, rootFile, waitFor } from '../../common/wants.ts';
 import type { Input } from '../options.ts';
 import type { PoolerSeen, PoolerTls } from './observe.ts';
 import { configText, rulesText, unitText, usersText } from './pgbouncer.ts';
@@ -15,13 +14,10 @@ import { limitsOf, loginsOf, type Pooled } from './settings.ts';
 
 const rule = { restart: 'free', restartBecause: 'its unit has changed' } as const;
 
-const lasting = (path: string, content: Text, because: string): FileWant => ({
-  ...rootFile(path, content, because),
-  lasting: true,
-});
+const plainFile = (...given: Parameters<typeof rootFile>): FileWant => lasting(rootFile(...given));
 
-const secretFile = (...given: Parameters<typeof lasting>): FileWant => ({
-  ...lasting(...given),
+const secretFile = (...given: Parameters<typeof rootFile>): FileWant => ({
+  ...plainFile(...given),
   mode: 0o640,
   group,
 });
@@ -39,16 +35,11 @@ const tlsFiles = (input: Pooled, tls: PoolerTls | undefined): readonly FileWant[
   const { files } = poolerPlacesOf(input);
   if (tls?.certificate === undefined) return [];
   return [
-    lasting(files.authority, [tls.authority], 'clients verify the pooler by it'),
-    lasting(files.serverAuthority, [tls.serverAuthority], 'the pooler verifies the servers by it'),
+    plainFile(files.authority, [tls.authority], 'clients verify the pooler by it'),
+    plainFile(files.serverAuthority, [tls.serverAuthority], 'the pooler verifies the servers by it'),
     secretFile(files.certificate, [tls.certificate.key, tls.certificate.chain], "the pooler's certificate"),
   ];
 };
-
-const misconfigured = (because: string, remedy: string): Want => ({
-  ...refuse(because, remedy),
-  exit: 'config',
-});
 
 export const loginRemedy = 'correct the secret, or the option pooler.users';
 
@@ -81,7 +72,7 @@ const runningWants = (
   const settings = [
     ...tlsFiles(input, tls),
     secretFile(files.users, usersText(logins), "its users' passwords"),
-    lasting(files.rules, [rulesText(limitsOf(input, bundle))], 'from where and how its users may log in'),
+    plainFile(files.rules, [rulesText(limitsOf(input, bundle))], 'from where and how its users may log in'),
     config,
   ];
   return [
@@ -118,19 +109,8 @@ export const removalWants = (input: Input): readonly Want[] => {
   const because = 'the option pooler is gone';
   return [
     { ...runningUnit(unitName, [], rule, because), running: false, ifPresent: true },
-    { kind: 'absent', path: unitPath, because },
+    absent(unitPath, because),
     // No copy of the passwords is kept for a rollback.
-    ...Object.values(files).map(
-      (path): Want => ({
-        kind: 'do',
-        step: {
-          id: `${input.service}/file.remove/${path}`,
-          kind: 'file.remove',
-          path,
-          lasting: true,
-          because,
-        },
-      }),
-    ),
+    ...Object.values(files).map((path) => removeForGood(input.service, path, because)),
   ];
 };

@@ -27,5 +27,3 @@ export const poolerPlacesOf = (
     },
   };
 };
-
-export type PoolerPlaces = ReturnType<typeof poolerPlacesOf>;

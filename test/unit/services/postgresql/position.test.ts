@@ -2,6 +2,7 @@
 
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { nextRecord } from '../../../../src/lib/postgresql-wal.ts';
 import {
   collide,
   divergence,
@@ -13,7 +14,6 @@ import {
   tipOf,
   withTag,
 } from '../../../../src/services/postgresql/cluster/position.ts';
-import { nextRecord } from '../../../../src/services/postgresql/cluster/wal.ts';
 
 const { contains } = positions;
 const promoted = (history: string, parent: number, at: bigint, tag: string): string =>

@@ -1,4 +1,4 @@
-/** The layout of the WAL (src/include/access/xlog_internal.h). Pure. */
+/** The layout of PostgreSQL's WAL (src/include/access/xlog_internal.h). Pure. */
 
 /** Bytes of a page's header. A segment's first page has the long one. */
 const header = { short: 24n, long: 40n };
@@ -24,3 +24,11 @@ export const nextRecord = (
     bytes: to - start - begun(page) * header.short - begun(segment) * (header.long - header.short),
   };
 };
+
+export const parseLsn = (text: string): bigint => {
+  const [high = '', low = ''] = text.split('/');
+  return (BigInt(`0x${high}`) << 32n) + BigInt(`0x${low}`);
+};
+
+export const historyName = (timeline: number): string =>
+  `${timeline.toString(16).toUpperCase().padStart(8, '0')}.history`;
