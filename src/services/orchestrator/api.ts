@@ -12,6 +12,8 @@ import type { Instant } from '../../model/time.ts';
 const instanceKey = z.object({ Hostname: z.string(), Port: z.number() });
 export type InstanceKey = z.output<typeof instanceKey>;
 
+export const keyOf = ({ Hostname, Port }: InstanceKey): string => `${Hostname}:${Port}`;
+
 export const raftStatusSchema = z.object({
   RaftBind: z.string(),
   State: z.string(),

@@ -14,7 +14,7 @@ import type {
 } from '../../model/arbiter.ts';
 import type { Facts } from '../../model/facts.ts';
 import { known, lastKnown, type Reading, unknown } from '../../model/reading.ts';
-import type { InstanceKey, Recovery, TopologyInstance } from './api.ts';
+import { type InstanceKey, keyOf, type Recovery, type TopologyInstance } from './api.ts';
 import type { Observed } from './observe.ts';
 import type { OrchestratorOptions } from './options.ts';
 import { ordersAbout } from './orders.ts';
@@ -84,8 +84,7 @@ const kindOf = (analysis: string, failed: SeenServer | undefined): RecoveryKind 
 const isOutlived = (server: TopologyInstance, recoveries: readonly Recovery[]): boolean =>
   recoveries.some(
     ({ AnalysisEntry: { AnalyzedInstanceKey: failed, Analysis }, RecoveryStartTimestamp }) =>
-      failed.Hostname === server.Key.Hostname &&
-      failed.Port === server.Key.Port &&
+      keyOf(failed) === keyOf(server.Key) &&
       (!server.ReadOnly || Analysis.includes('IntermediateMaster')) &&
       !isSeenSince(server, RecoveryStartTimestamp),
   );

@@ -4,15 +4,15 @@ import { countedMembers } from '../../cluster/members/digest.ts';
 import { clusterPause, describeClusterPause } from '../../cluster/pause.ts';
 import { isReader } from '../../cluster/readers.ts';
 import { newestVoters } from '../../cluster/voters/listed.ts';
-import type { BaseFacts, ProfileInput, ServicePorts } from '../../engine/profile/profile.ts';
+import type { BaseFacts, ServicePorts } from '../../engine/profile/profile.ts';
 import type { CallContext } from '../../model/call.ts';
 import { known, lastKnown, type Reading, unknown } from '../../model/reading.ts';
 import type { VotersEntry } from '../../model/roles.ts';
 import type { Verdict } from '../../model/verdict.ts';
-import { timed } from '../common/check-verdict.ts';
+import { type CheckVerdict, timed } from '../common/check-verdict.ts';
 import { ownRecoveries } from './arbiter.ts';
 import { type Observed, observe, withBlocked } from './observe.ts';
-import type { OrchestratorOptions } from './options.ts';
+import type { Input } from './options.ts';
 import { securityVerdicts } from './verdict-security.ts';
 import {
   checkActive,
@@ -26,7 +26,6 @@ import {
   checkQuorum,
   checkTopology,
   checkVersion,
-  type Evaluated,
 } from './verdicts.ts';
 
 const votersOf = (base: BaseFacts): Reading<VotersEntry> => {
@@ -40,10 +39,10 @@ const votersOf = (base: BaseFacts): Reading<VotersEntry> => {
 
 /** The verdicts on one observation. Pure. */
 export const evaluateAll = (
-  input: Pick<ProfileInput<OrchestratorOptions>, 'options' | 'config'>,
+  input: Pick<Input, 'options' | 'config'>,
   base: BaseFacts,
   observed: Observed,
-): readonly Evaluated[] => {
+): readonly CheckVerdict[] => {
   const { options, config } = input;
   const list = lastKnown(base.members);
   const members =
@@ -78,7 +77,7 @@ export const evaluateAll = (
 };
 
 export const check = async (
-  input: ProfileInput<OrchestratorOptions>,
+  input: Input,
   base: BaseFacts,
   ports: ServicePorts,
   ctx: CallContext,

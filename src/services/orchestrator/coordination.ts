@@ -1,15 +1,14 @@
 /** Makes the raft leader's agent the coordinator of restarts. The leader yields leadership before its own restart. */
 import type { Coordination } from '../../cluster/restarts/governor.ts';
 import { newestVoters } from '../../cluster/voters/listed.ts';
-import type { ProfileInput } from '../../engine/profile/profile.ts';
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { Step } from '../../model/step.ts';
-import { type Recovery, requestTo } from './api.ts';
-import { leaderEndpoint } from './desired-call.ts';
+import type { Recovery } from './api.ts';
+import { call, leaderEndpoint } from './desired-call.ts';
 import type { OrchestratorSecrets } from './desired-files.ts';
 import type { Observed } from './observe.ts';
-import type { OrchestratorOptions } from './options.ts';
+import type { Input } from './options.ts';
 import { raftLeader } from './raft-leader.ts';
 import { withoutReplaced } from './replaced-recoveries.ts';
 import { stampMs } from './stamps.ts';
@@ -27,11 +26,7 @@ const isSteady = ({ recoveries }: Observed, now: number): boolean =>
   recoveries.kind === 'known' && !withoutReplaced(recoveries.value).some((r) => recent(r, now));
 
 /** The coordinator is the agent on the raft leader's host; unknown while no leader has a quorum. */
-export const coordination = (
-  _input: ProfileInput<OrchestratorOptions>,
-  facts: Facts,
-  observed: Observed,
-): Coordination => {
+export const coordination = (_input: Input, facts: Facts, observed: Observed): Coordination => {
   const found = raftLeader(observed.raft);
   if (found.kind === 'unknown') return found;
   const record = lastKnown(facts.roles)?.value;
@@ -47,7 +42,7 @@ export const coordination = (
 
 /** The leader yields to another voter before it restarts, so that the others need not wait for an election timeout. */
 export const yieldFirst = (
-  input: ProfileInput<OrchestratorOptions>,
+  input: Input,
   facts: Facts,
   observed: Observed,
   secrets: OrchestratorSecrets,
@@ -57,15 +52,8 @@ export const yieldFirst = (
   const own = lastKnown(facts.identity)?.value.address;
   const other = (raft.value.Peers ?? []).find((peer) => peer.replace(/:\d+$/, '') !== own);
   if (own === undefined || other === undefined) return [];
-  const endpoint = { ...leaderEndpoint(input, facts, observed, secrets), host: own };
-  return [
-    {
-      id: `${input.service}/api.call/raft-yield`,
-      kind: 'api.call',
-      ...requestTo(endpoint, `raft-yield/${other.replace(/:\d+$/, '')}`),
-      timeoutMs: 5_000,
-      accept: [{ status: 500, bodyIncludes: 'not the leader' }],
-      because: 'it leads raft: leadership goes to another voter before the restart',
-    },
-  ];
+  const caller = { stage: input.service, ...leaderEndpoint(input, facts, observed, secrets), host: own };
+  const because = 'it leads raft: leadership goes to another voter before the restart';
+  const accept = [{ status: 500, bodyIncludes: 'not the leader' }];
+  return [call(caller, 'raft-yield', `raft-yield/${other.replace(/:\d+$/, '')}`, because, { accept }).step];
 };

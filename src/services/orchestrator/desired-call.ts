@@ -1,14 +1,13 @@
 /** Builds the step for an Orchestrator API call that changes something. */
 
-import type { ProfileInput } from '../../engine/profile/profile.ts';
 import type { Facts } from '../../model/facts.ts';
-import type { EffectRef } from '../../model/state.ts';
+import type { StepOf } from '../../model/step.ts';
 import type { DoWant } from '../../model/want.ts';
 import { leaderPlace } from './access.ts';
 import { type Endpoint, requestTo } from './api.ts';
 import { authOf, type OrchestratorSecrets } from './desired-files.ts';
 import type { Observed } from './observe.ts';
-import type { OrchestratorOptions } from './options.ts';
+import type { Input } from './options.ts';
 
 export interface Caller extends Endpoint {
   /** The stage that calls. */
@@ -17,7 +16,7 @@ export interface Caller extends Endpoint {
 
 /** The leader's API, with the login that it has accepted in this pass. */
 export const leaderEndpoint = (
-  { service, options }: ProfileInput<OrchestratorOptions>,
+  { service, options }: Input,
   facts: Facts,
   observed: Observed,
   secrets: OrchestratorSecrets,
@@ -30,13 +29,13 @@ export const leaderEndpoint = (
 /** Whether `part` needs no escaping in a path of Orchestrator's API, like an address or a UID. */
 export const isPlain = (part: string): boolean => /^[\w.:-]+$/.test(part);
 
-/** `path` is below /api/. */
+/** `path` is below /api/. `more`: how the step differs from a plain call. */
 export const call = (
   { stage, ...endpoint }: Caller,
   subject: string,
   path: string,
   because: string,
-  effect?: EffectRef,
+  more: Partial<Pick<StepOf<'api.call'>, 'effect' | 'timeoutMs' | 'accept' | 'outlasts'>> = {},
 ): DoWant => ({
   kind: 'do',
   step: {
@@ -46,7 +45,7 @@ export const call = (
     timeoutMs: 5_000,
     accept: [],
     because,
-    ...(effect === undefined ? {} : { effect }),
+    ...more,
   },
 });
 

@@ -11,7 +11,7 @@ import { isOutdatedAgent } from '../../cluster/record/change-over.ts';
 import { joinersOf } from '../../cluster/voters/change-view.ts';
 import { whyLastChoice } from '../../failover/premises/report.ts';
 import { serverIn, serviceOf } from '../../failover/role/server-report.ts';
-import type { SeenServer } from '../../model/arbiter.ts';
+import type { SeenServer, ServerAddress } from '../../model/arbiter.ts';
 import type { Facts } from '../../model/facts.ts';
 import { field } from '../../model/fields.ts';
 import { declareNote, isNoted } from '../../model/note.ts';
@@ -86,13 +86,17 @@ const hasObserved = (status: PeerStatus | undefined): boolean => {
   );
 };
 
+const servicesAt = ({ facts, self }: CandidatesInput, host: string) =>
+  (host === self ? facts.published : facts.peers.find(({ address }) => address === host)?.status?.services) ??
+  {};
+
 const unfitness = (input: CandidatesInput, host: string): Unfit | undefined => {
   const { facts, self, voters } = input;
   const member = lastKnown(facts.members)?.value.members.find((m) => m.address === host);
   if (member?.lifecycle === 'leaving')
     return { because: `${member.id} leaves: ${member.because}`, afterMs: 0 };
   const peer = facts.peers.find((p) => p.address === host);
-  const { passive } = serverIn(host === self ? facts.published : peer?.status?.services);
+  const { passive } = serverIn(servicesAt(input, host));
   if (passive !== undefined) return { because: `${member?.id ?? host}: ${passive}`, afterMs: 0 };
   if (host === self) {
     const pause = pauseInForce(facts.state.pause, facts.at);
@@ -112,20 +116,16 @@ const unfitness = (input: CandidatesInput, host: string): Unfit | undefined => {
 
 /** A server that lacks something, or whose data may differ, is barred while another replica will do. */
 const unequipped = (input: CandidatesInput, host: string): Unfit | undefined => {
-  const { facts, self, voters } = input;
-  const servicesAt = (address: string) =>
-    (address === self
-      ? facts.published
-      : facts.peers.find((peer) => peer.address === address)?.status?.services) ?? {};
+  const { voters } = input;
   const flawOf = (address: string): string | undefined => {
-    const services = servicesAt(address);
+    const services = servicesAt(input, address);
     const { lacks } = serverIn(services);
     if (lacks.length > 0) return `${address} lacks ${lacks.join(', ')}`;
     const because = whyLastChoice({ services }, serviceOf({ services }) ?? '');
     return because && `on ${address}, ${because}`;
   };
   const willDo = ({ address }: Voter): boolean => {
-    const other = serverIn(servicesAt(address));
+    const other = serverIn(servicesAt(input, address));
     return (
       other.readOnly === true &&
       Boolean(other.replicatesFrom) &&
@@ -139,15 +139,13 @@ const unequipped = (input: CandidatesInput, host: string): Unfit | undefined => 
 
 const register = (
   { caller }: CandidatesInput,
-  server: Pick<SeenServer, 'address'>,
+  { host, port }: ServerAddress,
   rule: string,
   because: string,
-): Want => {
-  const { host, port } = server.address;
-  return evenPaused(
+): Want =>
+  evenPaused(
     call(caller, `register-candidate/${host}`, `register-candidate/${host}/${port}/${rule}`, because),
   );
-};
 
 interface Outcome {
   readonly noted?: Noted;
@@ -155,9 +153,9 @@ interface Outcome {
 }
 
 /** The rule to register for one server, and the note to keep about it. */
-const outcomeOf = (input: CandidatesInput, server: Pick<SeenServer, 'address'>): Outcome => {
+const outcomeOf = (input: CandidatesInput, server: ServerAddress): Outcome => {
   const { facts, instances, detected } = input;
-  const { host, port } = server.address;
+  const { host, port } = server;
   const now = facts.at.wall;
   const before = notedOf(input, host);
   const unfit = unfitness(input, host) ?? unequipped(input, host);
@@ -182,20 +180,21 @@ const outcomeOf = (input: CandidatesInput, server: Pick<SeenServer, 'address'>):
  * Joining hosts whose servers Orchestrator does not see alive yet. Barring them in advance keeps a server from being
  * promoted just as it appears. Orchestrator keeps a rule for a server that it does not know (read in its source).
  */
-const coming = ({ facts, voters, servers, port }: CandidatesInput): readonly Pick<SeenServer, 'address'>[] =>
+const coming = ({ facts, voters, servers, port }: CandidatesInput): readonly ServerAddress[] =>
   joinersOf({ voters, members: lastKnown(facts.members)?.value.members ?? [] }).flatMap(
     ({ address: host }) =>
       host === undefined || servers.some((server) => server.alive && server.address.host === host)
         ? []
-        : [{ address: { host, port } }],
+        : [{ host, port }],
   );
 
 /** Pure. Only for the agent on the raft leader's host. */
 export const candidatesWants = (input: CandidatesInput): readonly Want[] => {
   const { facts, service, servers, caller } = input;
-  const outcomes = [...servers.filter(({ alive }) => alive), ...coming(input)]
-    .filter(({ address }) => isPlain(address.host))
-    .map((server) => [server.address.host, outcomeOf(input, server)] as const);
+  const living = servers.filter(({ alive }) => alive).map(({ address }) => address);
+  const outcomes = [...living, ...coming(input)]
+    .filter(({ host }) => isPlain(host))
+    .map((server) => [server.host, outcomeOf(input, server)] as const);
   const noted = Object.fromEntries(
     outcomes.flatMap(([host, { noted: one }]) => (one === undefined ? [] : [[host, one] as const])),
   );

@@ -2,11 +2,13 @@
  * Tells Orchestrator of a switchover that the agents have performed. Its own polls would take seconds more, in which it would not
  * recognize the new primary's death as a primary's. Pure.
  */
+
 import { activationOf, highestClaim } from '../../cluster/record/epochs.ts';
 import { newestVoters } from '../../cluster/voters/listed.ts';
 import { serverIn } from '../../failover/role/server-report.ts';
 import type { ArbiterView } from '../../model/arbiter.ts';
 import type { Facts } from '../../model/facts.ts';
+import { peerStatus } from '../../model/peer.ts';
 import { lastKnown } from '../../model/reading.ts';
 import { effectOf } from '../../model/state.ts';
 import type { Want } from '../../model/want.ts';
@@ -29,9 +31,7 @@ export const discoveryWants = ({ caller, facts, incarnation, view }: DiscoveryIn
   const self = lastKnown(facts.identity)?.value.instance;
   return voters.flatMap(({ instance, address }) => {
     const { readOnly, replicatesFrom } = serverIn(
-      instance === self
-        ? facts.published
-        : facts.peers.find((peer) => peer.instance === instance)?.status?.services,
+      instance === self ? facts.published : peerStatus(facts, instance)?.services,
     );
     const seen = view.servers.find((server) => server.address.host === address && server.alive);
     const isNews =
@@ -41,6 +41,8 @@ export const discoveryWants = ({ caller, facts, incarnation, view }: DiscoveryIn
     const effect = { incarnation, epoch: top.epoch, name: `discover ${address}` };
     if (seen === undefined || !isNews || !isPlain(address) || effectOf(facts.state, effect)) return [];
     const because = `the agents have moved the primary to ${top.holder.instance}`;
-    return [call(caller, `discover/${address}`, `discover/${address}/${seen.address.port}`, because, effect)];
+    return [
+      call(caller, `discover/${address}`, `discover/${address}/${seen.address.port}`, because, { effect }),
+    ];
   });
 };

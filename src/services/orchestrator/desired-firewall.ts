@@ -1,13 +1,12 @@
 /** Keeps raft's port, which has neither TLS nor a login, to Orchestrator's user on the members. Pure. */
 import { newestVoters } from '../../cluster/voters/listed.ts';
-import type { ProfileInput } from '../../engine/profile/profile.ts';
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { DesiredStage } from '../../model/want.ts';
 import { sideStage } from '../common/desired-stage.ts';
 import { type Firewall, firewallRemoval, firewallWants } from '../common/firewall.ts';
 import type { Observed } from './observe.ts';
-import type { OrchestratorOptions } from './options.ts';
+import type { Input } from './options.ts';
 import { firewallPaths, paths } from './paths.ts';
 
 const table = 'ip hostkeel_raft';
@@ -66,7 +65,7 @@ const admitted = (own: string, { members, roles }: Facts, { listed }: Observed):
 
 /** An optional stage on which nothing depends. Members without a vote have it too, because the voters admit their address. */
 export const firewallStages = (
-  { service, options }: ProfileInput<OrchestratorOptions>,
+  { service, options }: Input,
   facts: Facts,
   observed: Observed,
 ): readonly DesiredStage[] => {

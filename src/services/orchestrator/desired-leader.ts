@@ -7,13 +7,13 @@ import { clusterPause } from '../../cluster/pause.ts';
 import { isReader } from '../../cluster/readers.ts';
 import { activationOf, highestClaim } from '../../cluster/record/epochs.ts';
 import { addressOf, newestVoters } from '../../cluster/voters/listed.ts';
-import type { ProfileInput } from '../../engine/profile/profile.ts';
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { DesiredStage, DoWant, Want } from '../../model/want.ts';
 import { sideStage } from '../common/desired-stage.ts';
 import { pauseWants as sharedPauseWants } from '../common/pause-wants.ts';
 import { type Change, type VotersInput, votersWants } from '../common/voters-wants.ts';
+import type { TopologyInstance } from './api.ts';
 import { arbiter } from './arbiter.ts';
 import { coordination } from './coordination.ts';
 import { type Caller, call, leaderEndpoint } from './desired-call.ts';
@@ -24,7 +24,7 @@ import { placementWants, unsettled } from './desired-placement.ts';
 import { recoveriesWants } from './desired-recoveries.ts';
 import { takeoverWants } from './desired-takeover.ts';
 import type { Observed } from './observe.ts';
-import type { OrchestratorOptions } from './options.ts';
+import type { Input } from './options.ts';
 import { livesOn } from './orphans.ts';
 import { raftLeader } from './raft-leader.ts';
 import { readerAddresses } from './readers.ts';
@@ -35,9 +35,7 @@ const done = { add: 'peer already known', remove: 'peer is unknown' } as const;
 
 const inRaft = (caller: Caller, { kind, voter, because }: Change): DoWant => {
   const path = `raft-${kind}-peer/${voter.address}`;
-  const { step } = call(caller, path, path, because);
-  const accept = [{ status: 500, bodyIncludes: done[kind] }];
-  return { kind: 'do', step: step.kind === 'api.call' ? { ...step, accept } : step };
+  return call(caller, path, path, because, { accept: [{ status: 500, bodyIncludes: done[kind] }] });
 };
 
 /**
@@ -55,7 +53,7 @@ const pauseWants = (
   );
 };
 
-type Input = ProfileInput<OrchestratorOptions>;
+const instancesIn = ({ instances }: Observed) => (instances.kind === 'known' ? instances.value : []);
 
 /** Why this host is not the raft leader; undefined when it is. */
 const notLeading = (facts: Facts, observed: Observed): string | undefined => {
@@ -91,7 +89,7 @@ const recoveries = (input: Input, facts: Facts, observed: Observed, caller: Call
     view: view.value,
     livesOn: (uid) => livesOn(input.service, facts, observed, uid),
     recoveries: observed.recoveries.kind === 'known' ? observed.recoveries.value : [],
-    instances: observed.instances.kind === 'known' ? observed.instances.value : [],
+    instances: instancesIn(observed),
     ...(writer === undefined ? {} : { writer }),
   });
 };
@@ -138,7 +136,7 @@ const candidates = (input: Input, facts: Facts, observed: Observed, caller: Call
     self,
     voters: newestVoters(record)?.members ?? [],
     servers: view.value.servers,
-    instances: observed.instances.kind === 'known' ? observed.instances.value : [],
+    instances: instancesIn(observed),
     port: input.options.mysql_port,
     detected: typeof query === 'string' && query !== '',
   });
@@ -199,39 +197,22 @@ const voters = (input: Input, facts: Facts, observed: Observed, caller: Caller):
   return votersWants(membership, (change) => inRaft(caller, change));
 };
 
+const forget = (caller: Caller, because: string, { Key: { Hostname, Port } }: TopologyInstance): Want =>
+  call(caller, `forget/${Hostname}`, `forget/${Hostname}/${Port}`, because);
+
 /** Orchestrator may discover a new read replica before its settings exclude it. */
-const readers = (
-  { config }: Input,
-  facts: Facts,
-  { instances }: Observed,
-  caller: Caller,
-): readonly Want[] => {
-  if (instances.kind === 'unknown' || facts.roles.kind === 'unknown') return [];
-  const addresses = readerAddresses(config, facts);
-  return instances.value
+const readers = ({ config }: Input, facts: Facts, observed: Observed, caller: Caller): readonly Want[] => {
+  const addresses = facts.roles.kind === 'known' ? readerAddresses(config, facts) : [];
+  return instancesIn(observed)
     .filter(({ Key }) => addresses.includes(Key.Hostname))
-    .map(({ Key: { Hostname, Port } }) =>
-      call(
-        caller,
-        `forget/${Hostname}`,
-        `forget/${Hostname}/${Port}`,
-        'it is a read replica, which its own agent repoints',
-      ),
-    );
+    .map((server) => forget(caller, 'it is a read replica, which its own agent repoints', server));
 };
 
 /** It may have discovered a standby before the secret said that there is one. A dead server may be a member that awaits its recovery. */
-const outsiders = (own: readonly string[], { instances }: Observed, caller: Caller): readonly Want[] =>
-  (instances.kind === 'known' ? instances.value : [])
+const outsiders = (own: readonly string[], observed: Observed, caller: Caller): readonly Want[] =>
+  instancesIn(observed)
     .filter(({ Key, IsLastCheckValid }) => IsLastCheckValid && !own.includes(Key.Hostname))
-    .map(({ Key: { Hostname, Port } }) =>
-      call(
-        caller,
-        `forget/${Hostname}`,
-        `forget/${Hostname}/${Port}`,
-        "it is no member, and may be a standby's",
-      ),
-    );
+    .map((server) => forget(caller, "it is no member, and may be a standby's", server));
 
 /** Pure. No stages without raft: a single server has no failover. */
 export const leaderStages = (

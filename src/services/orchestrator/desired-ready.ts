@@ -1,26 +1,24 @@
 /** The wants after Orchestrator's start: wait for the API, then for the quorum, then make the API calls. */
 
 import { nameOfVoter } from '../../cluster/members/digest.ts';
-import type { ProfileInput } from '../../engine/profile/profile.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { Identity } from '../../model/membership.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { VotersEntry } from '../../model/roles.ts';
-import type { Step } from '../../model/step.ts';
 import type { Want } from '../../model/want.ts';
 import { note } from '../common/replication/steps.ts';
 import { waitFor } from '../common/wants.ts';
-import { type RaftStatus, requestTo } from './api.ts';
-import { leaderEndpoint } from './desired-call.ts';
+import type { RaftStatus } from './api.ts';
+import { call, leaderEndpoint } from './desired-call.ts';
 import type { OrchestratorSecrets } from './desired-files.ts';
 import { formedNote, hasFormed } from './desired-unit.ts';
 import type { Observed } from './observe.ts';
-import type { OrchestratorOptions } from './options.ts';
+import type { Input } from './options.ts';
 import { paths } from './paths.ts';
-import { comparePeers, describePeers } from './peers.ts';
+import { comparePeers, describePeers, differs } from './peers.ts';
 
 export interface Started {
-  readonly input: ProfileInput<OrchestratorOptions>;
+  readonly input: Input;
   readonly facts: Facts;
   readonly observed: Observed;
   readonly secrets: OrchestratorSecrets;
@@ -66,21 +64,15 @@ const discoverSelf = ({ input, facts, observed, secrets, self }: Started): reado
   const { self: seen, login } = observed;
   if (seen.kind === 'unknown' || seen.value !== undefined || login.kind === 'unknown') return [];
   const { mysql_port: mysql } = input.options;
-  const step: Step = {
-    id: `${input.service}/api.call/discover`,
-    kind: 'api.call',
-    ...requestTo(leaderEndpoint(input, facts, observed, secrets), `discover/${self.address}/${mysql}`),
-    timeoutMs: 10_000,
-    accept: [],
-    because: `the topology does not have the server of this host, ${self.address}:${mysql}`,
-  };
-  return [{ kind: 'do', step }];
+  const caller = { stage: input.service, ...leaderEndpoint(input, facts, observed, secrets) };
+  const because = `the topology does not have the server of this host, ${self.address}:${mysql}`;
+  return [call(caller, 'discover', `discover/${self.address}/${mysql}`, because, { timeoutMs: 10_000 })];
 };
 
 const peersWait = ({ input, entry }: Started, status: RaftStatus): readonly Want[] => {
   const wanted = entry.members.map((v) => `${v.address}:${input.options.raft_port}`);
   const difference = comparePeers(wanted, status.Peers ?? [], input.options.raft_port);
-  if (difference.missing.length === 0 && difference.extra.length === 0) return [];
+  if (!differs(difference)) return [];
   return [
     waitFor(
       'barrier',

@@ -46,6 +46,9 @@ const isFollowed = (view: ArbiterView, host: string): boolean => {
   return others.length > 0 && others.every((s) => following(view, s.address.host).includes(host));
 };
 
+const isWritable = ({ servers }: ArbiterView, host: string): boolean =>
+  servers.some((s) => s.address.host === host && s.alive && !s.readOnly);
+
 interface Settled {
   readonly because: string;
   /** The epoch that settles the recovery, if any. */
@@ -78,8 +81,7 @@ const besidePrimary = (input: RecoveriesInput, recovery: SeenRecovery): Settled 
   const isBeside = recovery.kind === 'intermediate' && recovery.endedAt !== undefined;
   if (!isBeside || writer === undefined || recovery.failed.host === writer || !isDecided(input))
     return undefined;
-  const open = view.servers.some((s) => s.address.host === writer && s.alive && !s.readOnly);
-  return open ? { because: 'the writer was not concerned' } : undefined;
+  return isWritable(view, writer) ? { because: 'the writer was not concerned' } : undefined;
 };
 
 /** A second recovery of a primary that was already replaced changes nothing. The old primary may be back by now, read-only. */
@@ -91,8 +93,9 @@ const repeated = (
   const isMove = kind === 'master' || kind === 'takeover';
   const isDone = isMove && endedAt !== undefined && successor?.host === writer;
   if (top === undefined || writer === undefined || !isDone || failed.host === writer) return undefined;
-  const open = view.servers.some((s) => s.address.host === writer && s.alive && !s.readOnly);
-  return open ? { because: `its successor writes already, in epoch ${top.epoch}` } : undefined;
+  return isWritable(view, writer)
+    ? { because: `its successor writes already, in epoch ${top.epoch}` }
+    : undefined;
 };
 
 /** The raft leader died before it moved any server. Once acknowledged, the next leader retries without a block period. */
@@ -119,13 +122,12 @@ const cameToNothing = (
 ): Settled | undefined => {
   if (endedAt !== undefined || successor !== undefined || (kind !== 'takeover' && kind !== 'master'))
     return undefined;
-  const living = (host: string | undefined) => view.servers.find((s) => s.address.host === host && s.alive);
-  const isWritable = living(writer)?.readOnly === false;
-  const limitMs = failed.host === writer && isWritable ? abortedMs : stuckMs;
+  const isServed = writer !== undefined && isWritable(view, writer);
+  const limitMs = failed.host === writer && isServed ? abortedMs : stuckMs;
   if (!(at.wall - startOf(recoveries, uid) > limitMs)) return undefined;
-  if (living(failed.host) !== undefined && isFollowed(view, failed.host))
+  if (view.servers.some((s) => s.address.host === failed.host && s.alive) && isFollowed(view, failed.host))
     return { because: 'it came to nothing: everybody still follows the old master' };
-  return writer !== undefined && isWritable && isFollowed(view, writer)
+  return isServed && isFollowed(view, writer)
     ? { because: 'it came to nothing: everybody follows a later primary' }
     : undefined;
 };
@@ -176,9 +178,9 @@ const acknowledge = (input: RecoveriesInput, recovery: SeenRecovery): readonly W
   if (found === undefined) return [];
   const { because, epoch } = found;
   const { caller, incarnation } = input;
-  const effect = epoch === undefined ? undefined : { incarnation, epoch, name: `acknowledge ${uid}` };
+  const noted = epoch === undefined ? {} : { effect: { incarnation, epoch, name: `acknowledge ${uid}` } };
   const path = `ack-recovery/uid/${uid}?comment=${encodeURIComponent(`hostkeel: ${because}`)}`;
-  return [call(caller, `acknowledge/${uid}`, path, because, effect)];
+  return [call(caller, `acknowledge/${uid}`, path, because, noted)];
 };
 
 /**
@@ -205,7 +207,7 @@ const endDowntime = (
     ? `it is the primary of epoch ${top.epoch}`
     : `it replicates from the primary of epoch ${top.epoch} again`;
   const effect = { incarnation, epoch: top.epoch, name: `end-downtime ${host}` };
-  return [call(caller, `end-downtime/${host}`, `end-downtime/${host}/${port}`, because, effect)];
+  return [call(caller, `end-downtime/${host}`, `end-downtime/${host}/${port}`, because, { effect })];
 };
 
 /** Pure. Only for the agent on the raft leader's host. */

@@ -7,17 +7,14 @@
 
 import { rememberedVoters } from '../../cluster/voters/remembered.ts';
 import { decideVoters } from '../../cluster/voters/voters.ts';
-import type { ProfileInput } from '../../engine/profile/profile.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { VotersEntry } from '../../model/roles.ts';
 import type { Want } from '../../model/want.ts';
 import { hasFormed } from './desired-unit.ts';
 import type { Observed } from './observe.ts';
-import type { OrchestratorOptions } from './options.ts';
+import type { Input } from './options.ts';
 import { paths } from './paths.ts';
-import { comparePeers } from './peers.ts';
-
-type Input = ProfileInput<OrchestratorOptions>;
+import { comparePeers, differs } from './peers.ts';
 
 /** The voter list from the role store if it could be read, otherwise the remembered list. */
 const listOf = (facts: Facts, input: Input): VotersEntry | undefined => {
@@ -31,13 +28,8 @@ export const listOnDisk = (input: Input, facts: Facts, observed: Observed): Vote
   const entry = listOf(facts, input);
   const listed = observed.listed.kind === 'known' ? observed.listed.value : undefined;
   if (entry === undefined || listed === undefined) return undefined;
-  const { raft_port: port } = input.options;
-  const { missing, extra } = comparePeers(
-    entry.members.map((v) => `${v.address}:${port}`),
-    listed,
-    port,
-  );
-  return missing.length + extra.length === 0 ? entry : undefined;
+  const wanted = entry.members.map(({ address }) => address);
+  return differs(comparePeers(wanted, listed, input.options.raft_port)) ? undefined : entry;
 };
 
 /** Starts the unit only if it is stopped or failed. What it loaded is checked once its files can be rendered again. */

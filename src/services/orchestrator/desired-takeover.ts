@@ -103,16 +103,8 @@ export const takeoverWants = (input: TakeoverInput): readonly Want[] => {
     return last.result === 'done' && facts.at.wall - last.at < takeoverMs ? [] : [tried(input, last)];
   const why = hears ? 'its agent does not make it writable' : 'its agent does not answer';
   const because = `${subject} for ${Math.floor(forMs / 1000)} s; ${why}`;
-  const { step } = call(
-    caller,
-    `takeover/${primary.instance}`,
-    `graceful-master-takeover-auto/${cluster}`,
-    because,
-    effect,
-  );
-  const takeover: Want = {
-    kind: 'do',
-    step: step.kind === 'api.call' ? { ...step, timeoutMs: callMs, outlasts: true } : step,
-  };
+  const path = `graceful-master-takeover-auto/${cluster}`;
+  const more = { effect, timeoutMs: callMs, outlasts: true } as const;
+  const takeover = call(caller, `takeover/${primary.instance}`, path, because, more);
   return [...leftOut(input), takeover];
 };

@@ -1,6 +1,5 @@
 /** Orchestrator's systemd unit, with fingerprints of the configuration that it must have loaded. */
 
-import type { ProfileInput } from '../../engine/profile/profile.ts';
 import { sha256 } from '../../lib/sha256.ts';
 import type { Facts } from '../../model/facts.ts';
 import { field } from '../../model/fields.ts';
@@ -11,7 +10,7 @@ import type { UnitWant } from '../../model/want.ts';
 import { dropInText, type OrchestratorSecrets, secretTags } from './desired-files.ts';
 import { tlsUnitLines } from './desired-tls.ts';
 import type { Tls } from './observe-tls.ts';
-import type { OrchestratorOptions } from './options.ts';
+import type { Input } from './options.ts';
 import { paths } from './paths.ts';
 import { settingsTable } from './settings-table.ts';
 
@@ -57,7 +56,7 @@ export const hasFormed = (service: string, facts: Facts): boolean => {
 };
 
 export const unitWant = (
-  input: ProfileInput<OrchestratorOptions>,
+  input: Input,
   facts: Facts,
   settings: JsonObject,
   secrets: OrchestratorSecrets,

@@ -3,7 +3,6 @@
 import { isReader } from '../../cluster/readers.ts';
 import { highestClaim } from '../../cluster/record/epochs.ts';
 import { decideVoters } from '../../cluster/voters/voters.ts';
-import type { ProfileInput } from '../../engine/profile/profile.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { JsonObject } from '../../model/json.ts';
 import { lastKnown } from '../../model/reading.ts';
@@ -38,12 +37,10 @@ import { leavingUnitLines, tlsFiles, tlsToRender, tlsUnitLines } from './desired
 import { unitWant } from './desired-unit.ts';
 import type { Observed } from './observe.ts';
 import type { Tls } from './observe-tls.ts';
-import type { OrchestratorOptions } from './options.ts';
+import type { Input, OrchestratorOptions } from './options.ts';
 import { paths } from './paths.ts';
 import { readerAddresses } from './readers.ts';
 import { ownAddresses } from './standby.ts';
-
-type Input = ProfileInput<OrchestratorOptions>;
 
 export const packageWant = (options: OrchestratorOptions): PackageWant => ({
   kind: 'package',
@@ -108,16 +105,10 @@ const renderFiles = (
     content: [`${JSON.stringify(settings, null, 2)}\n`],
     because,
   };
-  const common = [credentialsFile(secrets), privateFile(secrets, tls), settingsFile];
-  if (tls === undefined)
-    return {
-      settings,
-      files: [...common, hadTls ? { ...dropIn, content: [...dropIn.content, leavingUnitLines] } : dropIn],
-    };
-  return {
-    settings,
-    files: [...tlsFiles(tls), ...common, { ...dropIn, content: [...dropIn.content, tlsUnitLines] }],
-  };
+  const unitLines = tls ? [tlsUnitLines] : hadTls ? [leavingUnitLines] : [];
+  const unit = { ...dropIn, content: [...dropIn.content, ...unitLines] };
+  const logins = [credentialsFile(secrets), privateFile(secrets, tls)];
+  return { settings, files: [...(tls ? tlsFiles(tls) : []), ...logins, settingsFile, unit] };
 };
 
 export const render = (input: Input, { identity, voters, secrets }: SampleHost): readonly FileWant[] => {
@@ -201,8 +192,7 @@ const withoutVote = (
   { unit }: Pick<Observed, 'unit'>,
 ): readonly Want[] => {
   if (roles.kind === 'unknown' || unit.kind === 'unknown' || unit.value.active !== 'active') return [];
-  const because = 'this host is not a voter';
-  return [stopUnit(service, paths.unit, because)];
+  return [stopUnit(service, paths.unit, 'this host is not a voter')];
 };
 
 /** The barrier: nothing is configured before the list of voters is agreed. */

@@ -1,17 +1,12 @@
 /** The Orchestrator settings that `agent drill` needs to simulate a failover. Pure. */
 
-import type { ProfileInput } from '../../engine/profile/profile.ts';
 import type { DrillSettings } from '../../model/drill.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { Observed } from './observe.ts';
-import type { OrchestratorOptions } from './options.ts';
+import type { Input } from './options.ts';
 import { isNamedBy, unrecoveredBy } from './orders.ts';
 
-export const drill = (
-  { options }: ProfileInput<OrchestratorOptions>,
-  _facts: Facts,
-  { instances }: Observed,
-): DrillSettings => {
+export const drill = ({ options }: Input, _facts: Facts, { instances }: Observed): DrillSettings => {
   const { graceful, failover } = options.hooks.veto;
   const known = instances.kind === 'known' ? instances.value : [];
   return {

@@ -1,18 +1,16 @@
 /** Reads whether raft's port is to be guarded, whether it can be, and whether it is. */
-import type { BaseFacts, ProfileInput, ServicePorts } from '../../engine/profile/profile.ts';
+import type { BaseFacts, ServicePorts } from '../../engine/profile/profile.ts';
 import type { CallContext } from '../../model/call.ts';
 import { lastKnown } from '../../model/reading.ts';
 import { within } from '../common/observe.ts';
 import { serverOptionsOf } from './observe-tls.ts';
-import type { OrchestratorOptions } from './options.ts';
+import type { Input } from './options.ts';
 import { firewallPaths, paths } from './paths.ts';
 
 export type Firewall =
   | { readonly kind: 'unwanted' | 'no-nft' | 'no-user' }
   /** `isOpen`: the agent, which is not Orchestrator's user, could connect to raft's port. */
   | { readonly kind: 'wanted'; readonly isOpen: boolean };
-
-type Input = ProfileInput<OrchestratorOptions>;
 
 const isWanted = ({ options, config }: Input): boolean =>
   config.cluster.expected !== 1 && (options.raft_firewall ?? serverOptionsOf(config) !== undefined);

@@ -5,7 +5,6 @@ import { isFields, parseJson } from '../../lib/json.ts';
 import { messageOf } from '../../lib/message.ts';
 import type { CallContext } from '../../model/call.ts';
 import { type Credential, Secret, type Text } from '../../model/secret.ts';
-import type { FileWant } from '../../model/want.ts';
 import { credentialsFile, type OrchestratorSecrets, privateFile } from './desired-files.ts';
 import type { Tls } from './observe-tls.ts';
 import { paths } from './paths.ts';
@@ -56,13 +55,11 @@ export const hasCurrentLogins = async (
   secrets: OrchestratorSecrets,
   tls: Tls | undefined,
 ): Promise<boolean> => {
-  const isSame = async ({ path, content }: FileWant): Promise<boolean> => {
+  for (const { path, content } of [credentialsFile(secrets), privateFile(secrets, tls)]) {
     const found = await files.inspect(path).catch(() => undefined);
-    return found?.sha256 === files.fingerprint(content);
-  };
-  return (await Promise.all([credentialsFile(secrets), privateFile(secrets, tls)].map(isSame))).every(
-    Boolean,
-  );
+    if (found?.sha256 !== files.fingerprint(content)) return false;
+  }
+  return true;
 };
 
 /** `user:password` from the private file; undefined when the text has none. */

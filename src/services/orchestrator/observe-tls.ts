@@ -50,13 +50,11 @@ export interface ObservedTls {
 type Config = ProfileInput<unknown>['config'];
 const serverOptions = new WeakMap<Config, MysqlOptions | undefined>();
 
-export const serverOptionsOf = (config: Config): MysqlOptions | undefined => {
-  if (!serverOptions.has(config)) {
+export const serverOptionsOf = (config: Config): MysqlOptions | undefined =>
+  serverOptions.getOrInsertComputed(config, () => {
     const service = Object.values(config.services).find(({ profile }) => profile === 'mysql');
-    serverOptions.set(config, service && optionsSchema.safeParse(service.options).data);
-  }
-  return serverOptions.get(config);
-};
+    return service && optionsSchema.safeParse(service.options).data;
+  });
 
 const parseMaterial = (authorities: string, pair: string): Material | undefined => {
   const key = { name: paths.certificate, text: secretFor(paths.certificate, pair) };

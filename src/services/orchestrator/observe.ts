@@ -2,8 +2,9 @@
 
 import type { ZodType } from 'zod';
 import { isReader } from '../../cluster/readers.ts';
-import type { BaseFacts, ProfileInput, ServicePorts } from '../../engine/profile/profile.ts';
+import type { BaseFacts, ServicePorts } from '../../engine/profile/profile.ts';
 import type { Files } from '../../host/files/port.ts';
+import { isFields } from '../../lib/json.ts';
 import { messageOf } from '../../lib/message.ts';
 import type { CallContext } from '../../model/call.ts';
 import { known, lastKnown, type Reading, unknown } from '../../model/reading.ts';
@@ -32,15 +33,14 @@ import { apiAuth, type OrchestratorSecrets, pickSecrets } from './desired-files.
 import { type Firewall, observeFirewall } from './observe-firewall.ts';
 import { authOnDisk, hasCurrentLogins, refusedLogin, type Server, tryLogin } from './observe-new-login.ts';
 import { type ObservedTls, observeTls } from './observe-tls.ts';
-import type { OrchestratorOptions } from './options.ts';
+import type { Input } from './options.ts';
 import { loadedCopy, paths } from './paths.ts';
 import { raftOfVoters } from './readers.ts';
 
 /** `RaftNodes` of the file's text; undefined when it is not a configuration with raft. */
 const nodesOf = (text: string): readonly string[] | undefined => {
   const config: unknown = JSON.parse(text);
-  if (typeof config !== 'object' || config === null) return undefined;
-  const { RaftEnabled: raft, RaftNodes: nodes } = config as { readonly [key: string]: unknown };
+  const { RaftEnabled: raft, RaftNodes: nodes } = isFields(config) ? config : {};
   return raft === true && Array.isArray(nodes) && nodes.every((node) => typeof node === 'string')
     ? nodes
     : undefined;
@@ -177,7 +177,7 @@ const observeApi = async (
 };
 
 const observeProcess = async (
-  { service, options, config }: ProfileInput<OrchestratorOptions>,
+  { service, options, config }: Input,
   base: BaseFacts,
   ports: ServicePorts,
   outer: CallContext,
@@ -196,13 +196,13 @@ const observeProcess = async (
     return blind(seen, 'the password of the API is not known: the secret was not read');
   if (address === undefined) return blind(seen, 'the address of this host is not known');
   const server = { host: address, port: options.mysql_port };
+  const client = apiOf(ports, options.http_port, apiAuth(secrets), base.at, ctx);
+  const asking = { service, base, tls, secrets, files: ports.files };
   if (isReader(config, base)) {
     const local = { ...seen, isCurrent: true };
     const reported = raftOfVoters(service, base);
     if (reported.kind === 'unknown') return blind(local, reported.because);
-    const client = apiOf(ports, options.http_port, apiAuth(secrets), base.at, ctx);
-    const asking = { service, base, tls, secrets, files: ports.files, reported };
-    return { ...local, ...(await observeApi(client, asking, server)), login: notAsked };
+    return { ...local, ...(await observeApi(client, { ...asking, reported }, server)), login: notAsked };
   }
   const asMember = { files: ports.files, sql: memberSql(ports, base.peers) };
   const refused = await refusedLogin(asMember, server, secrets, ctx);
@@ -216,14 +216,8 @@ const observeProcess = async (
   }
   // Until the secret's login is installed, the API has the password that is on disk.
   const onDisk = refused === undefined ? undefined : await authOnDisk(ports.files);
-  const current = apiAuth(secrets);
-  const client = apiOf(ports, options.http_port, onDisk ?? current, base.at, ctx);
-  const { auth, ...read } = await observeApi(
-    client,
-    { service, base, tls, secrets, files: ports.files },
-    server,
-  );
-  const answers = { ...read, ...(auth !== current && { auth }) };
+  const { auth, ...read } = await observeApi({ ...client, auth: onDisk ?? client.auth }, asking, server);
+  const answers = { ...read, ...(auth !== client.auth && { auth }) };
   const { self } = answers;
   // The login is tested only when the result matters: a refused login in each cycle would fill the server's log.
   if (self.kind === 'unknown' || self.value !== undefined) {
@@ -251,7 +245,7 @@ export const observe: typeof observeProcess = async (...given) => {
  * authority, which systemd removes when the process ends.
  */
 export const isDown = async (
-  { options }: ProfileInput<OrchestratorOptions>,
+  { options }: Input,
   { files, lines }: ServicePorts,
   ctx: CallContext,
 ): Promise<boolean> =>
@@ -261,7 +255,7 @@ export const isDown = async (
 
 /** Adds what only the health checks need. An API that could not be asked before is not asked now. Never throws. */
 export const withBlocked = async (
-  { service, options }: ProfileInput<OrchestratorOptions>,
+  { service, options }: Input,
   base: BaseFacts,
   ports: ServicePorts,
   ctx: CallContext,

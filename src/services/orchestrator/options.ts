@@ -1,6 +1,8 @@
 /** The options of the Orchestrator service. */
+
 import * as z from 'zod';
 import { scalarIn } from '../../config/spelling.ts';
+import type { ProfileInput } from '../../engine/profile/profile.ts';
 import { port } from '../common/options.ts';
 import { fitsType, settingsTable } from './settings-table.ts';
 
@@ -83,3 +85,5 @@ export const optionsSchema = z.strictObject({
 });
 
 export type OrchestratorOptions = z.output<typeof optionsSchema>;
+
+export type Input = ProfileInput<OrchestratorOptions>;

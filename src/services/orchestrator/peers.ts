@@ -23,6 +23,8 @@ export const comparePeers = (
   };
 };
 
+export const differs = ({ missing, extra }: PeerDifference): boolean => missing.length + extra.length > 0;
+
 export const describePeers = ({ missing, extra }: PeerDifference): string => {
   const parts = [
     ...(missing.length === 0 ? [] : [`raft lacks ${missing.join(', ')}`]),

@@ -1,6 +1,6 @@
 /** Connects to the raft leader's API for an operator's command, with this host's login and TLS. */
 import { isReader } from '../../cluster/readers.ts';
-import type { ProfileInput, ServicePorts } from '../../engine/profile/profile.ts';
+import type { ServicePorts } from '../../engine/profile/profile.ts';
 import type { CallContext } from '../../model/call.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { Reading } from '../../model/reading.ts';
@@ -8,12 +8,12 @@ import { leaderPlace, ownPlace, withAcceptedLogin } from './access.ts';
 import { type Api, ask, type Recovery, raftStatusSchema, recoveriesSchema } from './api.ts';
 import { apiAuth, type OrchestratorSecrets } from './desired-files.ts';
 import { observeTls } from './observe-tls.ts';
-import type { OrchestratorOptions } from './options.ts';
+import type { Input } from './options.ts';
 import { raftOfVoters } from './readers.ts';
 
 /** The login is tried by reading the recoveries: they are unknown if the leader was not reached. */
 export const reachLeader = async (
-  { service, options, config }: ProfileInput<OrchestratorOptions>,
+  { service, options, config }: Input,
   facts: Facts,
   secrets: OrchestratorSecrets,
   ports: ServicePorts,

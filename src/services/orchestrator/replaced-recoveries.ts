@@ -1,9 +1,8 @@
 /** Tells which of Orchestrator's recoveries are over although they have no end time. Pure. */
 
-import type { Recovery } from './api.ts';
+import { keyOf, type Recovery } from './api.ts';
 
-const failedOf = ({ AnalysisEntry: { AnalyzedInstanceKey: key } }: Recovery): string =>
-  `${key.Hostname}:${key.Port}`;
+const failedOf = ({ AnalysisEntry }: Recovery): string => keyOf(AnalysisEntry.AnalyzedInstanceKey);
 
 /**
  * A recovery that a hook stopped never gets an end time, and a node that replays raft's log may miss its acknowledgement. Orchestrator

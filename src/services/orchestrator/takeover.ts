@@ -6,7 +6,7 @@
  * writable again (the reactivation rule in docs/internals/protocol.md).
  */
 import * as z from 'zod';
-import type { ProfileInput, ServicePorts } from '../../engine/profile/profile.ts';
+import type { ServicePorts } from '../../engine/profile/profile.ts';
 import { messageOf } from '../../lib/message.ts';
 import type { CallContext } from '../../model/call.ts';
 import type { Facts } from '../../model/facts.ts';
@@ -15,7 +15,9 @@ import type { SwitchoverPlan, TakeoverAnswer } from '../../model/switchover.ts';
 import {
   type Api,
   ask,
+  type InstanceKey,
   instancesSchema,
+  keyOf,
   nodeSchema,
   type Recovery,
   recoveriesSchema,
@@ -24,14 +26,12 @@ import {
 } from './api.ts';
 import { isPlain, leaveOutPath } from './desired-call.ts';
 import { pickSecrets } from './desired-files.ts';
-import type { OrchestratorOptions } from './options.ts';
+import type { Input } from './options.ts';
 import { reachLeader } from './reach-leader.ts';
 import { parseTakeoverAnswer } from './takeover-answer.ts';
 
-const isOf = (
-  { Hostname, Port }: { Hostname: string; Port: number },
-  { address, port }: SwitchoverPlan['from'],
-) => Hostname === address && Port === port;
+const isOf = (key: InstanceKey, { address, port }: SwitchoverPlan['from']) =>
+  keyOf(key) === `${address}:${port}`;
 
 /** Whether this takeover left the recovery behind: it is new, is of the old primary, and has no successor and no end. */
 const leftBehind = (recovery: Recovery, { from }: SwitchoverPlan, before: ReadonlySet<string>): boolean =>
@@ -104,7 +104,7 @@ const move = async (api: Api, cluster: string, plan: SwitchoverPlan): Promise<Ta
 
 /** Never throws. The signal and deadline are those of the whole takeover. */
 export const takeover = async (
-  input: ProfileInput<OrchestratorOptions>,
+  input: Input,
   facts: Facts,
   plan: SwitchoverPlan,
   ports: ServicePorts,

@@ -5,7 +5,7 @@
 import * as z from 'zod';
 import { clusterPause, describeClusterPause } from '../../cluster/pause.ts';
 import { highestClaim } from '../../cluster/record/epochs.ts';
-import type { ProfileInput, ServicePorts } from '../../engine/profile/profile.ts';
+import type { ServicePorts } from '../../engine/profile/profile.ts';
 import type { Unblocked, UnblockRequest } from '../../model/arbiter.ts';
 import type { CallContext } from '../../model/call.ts';
 import { OperatorError } from '../../model/errors.ts';
@@ -16,17 +16,17 @@ import {
   ask,
   globalRecoveriesSchema,
   instancesSchema,
+  keyOf,
   type Recovery,
   recoveriesSchema,
 } from './api.ts';
 import { isPlain } from './desired-call.ts';
 import { pickSecrets } from './desired-files.ts';
 import { stuckMs } from './desired-recoveries.ts';
-import type { OrchestratorOptions } from './options.ts';
+import type { Input } from './options.ts';
 import { isAutomaticDowntime } from './orders.ts';
 import { reachLeader } from './reach-leader.ts';
 import { stampMs } from './stamps.ts';
-import { keyOf } from './verdicts.ts';
 
 interface Change {
   /** Below /api/. */
@@ -141,7 +141,7 @@ const endDowntime = (api: Api, host: string, port: number): Change => ({
 });
 
 export const unblock = async (
-  input: ProfileInput<OrchestratorOptions>,
+  input: Input,
   facts: Facts,
   { action, subject }: UnblockRequest,
   ports: ServicePorts,

@@ -1,9 +1,8 @@
 /** Validates Orchestrator's options: its regular expressions, and those that must equal MySQL's. Pure. */
-import type { ProfileInput } from '../../engine/profile/profile.ts';
 import type { Json } from '../../model/json.ts';
 import { optionsSchema as serverOptions } from '../mysql/options.ts';
 import { goPatternProblem } from './go-pattern.ts';
-import type { OrchestratorOptions } from './options.ts';
+import type { Input, OrchestratorOptions } from './options.ts';
 
 /** Settings whose string, list items or map keys are patterns. */
 const patternKeys: ReadonlySet<string> = new Set([
@@ -61,7 +60,7 @@ const common = [
   ['mysql_port', 'port'],
 ] as const;
 
-export const contradictions = ({ options, config }: ProfileInput<OrchestratorOptions>): readonly string[] =>
+export const contradictions = ({ options, config }: Input): readonly string[] =>
   Object.entries(config.services).flatMap(([name, { profile, options: written }]) => {
     const servers = profile === 'mysql' ? serverOptions.safeParse(written).data : undefined;
     return common.flatMap(([here, there]) =>
