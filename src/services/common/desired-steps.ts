@@ -14,13 +14,14 @@ export const write = (
   owner: string,
   content: string,
   because: string,
+  mode = 0o640,
 ): DoWant => ({
   kind: 'do',
   step: {
     id: `${stage}/file.write/${path}`,
     kind: 'file.write',
     path,
-    mode: 0o640,
+    mode,
     owner,
     group: owner,
     content: [content],

@@ -1,6 +1,5 @@
 /** What a change-over means for this server (the change-over rule in docs/internals/protocol.md). Pure. */
 import { changeOverOf } from '../../cluster/record/change-over.ts';
-import type { ProfileInput } from '../../engine/profile/profile.ts';
 import { changeOverReport, publishComing, type Settings } from '../../failover/change-over/report.ts';
 import { wantedDurability } from '../../failover/lossless/origin.ts';
 import { waitsForTwo } from '../../failover/lossless/terms.ts';
@@ -9,11 +8,9 @@ import { lastKnown } from '../../model/reading.ts';
 import type { Published } from '../../model/report.ts';
 import type { RoleRecord } from '../../model/roles.ts';
 import type { Observed, ServerState } from './observed.ts';
-import type { MysqlOptions } from './options.ts';
+import type { Input } from './options.ts';
 import { awaitsLossless, isByAgents, mayWaitForTwo } from './replication/failover-option.ts';
 import { tlsModeOf } from './tls/mode.ts';
-
-type Input = ProfileInput<MysqlOptions>;
 
 const isLossless = ({ options: { durability, fencing } }: Input, record: RoleRecord | undefined): boolean =>
   wantedDurability({ option: durability, fencing }, record) === 'lossless';

@@ -1,6 +1,6 @@
 /** Runs the health checks of this host's server, and answers the probes of load balancers and of the lease guard. */
 
-import type { BaseFacts, ProfileInput, ServicePorts } from '../../engine/profile/profile.ts';
+import type { BaseFacts, ServicePorts } from '../../engine/profile/profile.ts';
 import { messageOf } from '../../lib/message.ts';
 import type { CallContext } from '../../model/call.ts';
 import { ProviderError } from '../../model/errors.ts';
@@ -22,7 +22,7 @@ import { reportsWritable } from './dialect/rows.ts';
 import { withErrorLog } from './error-log.ts';
 import { bounded, isThrottled, observe, observedDialect } from './observe.ts';
 import type { DatadirState, Observed } from './observed.ts';
-import type { MysqlOptions } from './options.ts';
+import type { Input } from './options.ts';
 import { withoutDelay } from './readers/delay.ts';
 import { notesOf } from './replication/durability.ts';
 import { findErrant } from './replication/errant.ts';
@@ -47,8 +47,6 @@ import {
   replicationVerdict,
   settingsVerdict,
 } from './verdicts.ts';
-
-type Input = ProfileInput<MysqlOptions>;
 
 /** Logs in over the network with the secret's password, as any other client does. */
 const tryLogin = async (

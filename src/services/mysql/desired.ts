@@ -3,7 +3,6 @@
  * the effects of an epoch. Level-triggered, pure.
  */
 
-import type { ProfileInput } from '../../engine/profile/profile.ts';
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { SampleHost } from '../../model/sample-host.ts';
@@ -21,13 +20,11 @@ import { refuse } from './desired/steps.ts';
 import { tuningStages } from './desired/tuning-stage.ts';
 import { chooseDialect, dialects } from './dialect/index.ts';
 import type { Observed } from './observed.ts';
-import { type MysqlOptions, packagesOf } from './options.ts';
+import { type Input, packagesOf } from './options.ts';
 import { neededPurposes } from './replication/desired/accounts.ts';
 import { serverViewOf } from './replication/desired/role-input.ts';
 import { evidenceOf, fencingWants, resignStageWants, roleWants } from './replication/desired/role-stage.ts';
 import { tlsModeOf } from './tls/mode.ts';
-
-type Input = ProfileInput<MysqlOptions>;
 
 const uses: { readonly [purpose: string]: string } = {
   replication: 'replicas log in to the primary with this password',
@@ -47,6 +44,17 @@ const packageStages = (input: Input, observed: Observed, timeoutMs: number): rea
   return [sideStage({ service: input.service, name, timeoutMs }, wants)];
 };
 
+/** An optional stage: the server runs without the copy tool, also where no repository has it. */
+const copyToolStages = (
+  { service }: Input,
+  observed: Observed,
+  timeoutMs: number,
+): readonly DesiredStage[] => {
+  if (!observed.installed || observed.hasCopyTool !== false) return [];
+  const wants = [copyPackageWant('it is needed to copy the data to new members')];
+  return [{ ...sideStage({ service, name: `${service}/copies`, timeoutMs }, wants), dependsOn: [service] }];
+};
+
 /** Reports the link in a stage of its own, so that the server keeps its role. */
 const linkStages = (
   { service }: Input,
@@ -62,8 +70,7 @@ const linkStages = (
 export const desired = (input: Input, facts: Facts, observed: Observed): readonly DesiredStage[] => {
   const { service } = input;
   const own = ownStage(input, [], serviceWants(input, facts, observed));
-  const { required, timeoutMs, shouldRun } = own;
-  const shared = { service, required, timeoutMs, shouldRun, dependsOn: [], prerequisites: [] };
+  const { timeoutMs } = own;
   return [
     ...withRoleStages(own, facts, {
       resign: resignStageWants(input, facts, observed),
@@ -75,18 +82,7 @@ export const desired = (input: Input, facts: Facts, observed: Observed): readonl
         wants: roleWants(input, facts, observed),
       },
     }),
-    // An optional stage: the server runs without the copy tool, also where no repository has it.
-    ...(observed.installed && observed.hasCopyTool === false
-      ? [
-          {
-            ...shared,
-            required: false,
-            name: `${service}/copies`,
-            dependsOn: [service],
-            wants: [copyPackageWant('it is needed to copy the data to new members')],
-          },
-        ]
-      : []),
+    ...copyToolStages(input, observed, timeoutMs),
     ...packageStages(input, observed, timeoutMs),
     ...linkStages(input, observed, timeoutMs),
     ...tuningStages(input, facts, observed),
@@ -96,7 +92,7 @@ export const desired = (input: Input, facts: Facts, observed: Observed): readonl
 
 /** Renders a member's files for a sample host on which nothing is installed yet. */
 export const render = (
-  { options, config }: ProfileInput<MysqlOptions>,
+  { options, config }: Input,
   { host, identity, incarnation }: SampleHost,
 ): readonly FileWant[] => {
   const name = chooseDialect(options.dialect, { mariadb: false, mysql: false }, packagesOf(options).server);

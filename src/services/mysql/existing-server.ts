@@ -3,12 +3,7 @@
  * configuration says now. That server keeps its data directory, socket and program until it is given up.
  */
 
-import type {
-  BaseFacts,
-  EffectiveOptions,
-  ProfileInput,
-  ServicePorts,
-} from '../../engine/profile/profile.ts';
+import type { BaseFacts, EffectiveOptions, ServicePorts } from '../../engine/profile/profile.ts';
 import type { Files } from '../../host/files/port.ts';
 import type { CallContext } from '../../model/call.ts';
 import type { Guarded } from '../../model/lease.ts';
@@ -21,7 +16,7 @@ import type { Dialect } from './dialect/dialect.ts';
 import { dialects } from './dialect/index.ts';
 import { reportsWritable } from './dialect/rows.ts';
 import { bounded, observedDialect } from './observe.ts';
-import type { MysqlOptions } from './options.ts';
+import type { Input, MysqlOptions } from './options.ts';
 
 /** The data directory and socket in the agent's files for this dialect; undefined if it has written none. */
 export const placeOf = async (
@@ -71,7 +66,7 @@ const existingServerIn = async (
 };
 
 export const settle = async (
-  input: ProfileInput<MysqlOptions>,
+  input: Input,
   base: BaseFacts,
   ports: ServicePorts,
   outer: CallContext,

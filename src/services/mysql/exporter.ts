@@ -1,5 +1,4 @@
 /** mysqld_exporter for MariaDB and MySQL: its collectors, and its account. */
-import { decideRole } from '../../failover/role/decide.ts';
 import { isAtLeast } from '../../lib/version.ts';
 import { type ExporterKind, exporterUser } from '../common/exporter/exporter.ts';
 import type { ExportedDatabase } from '../common/exporter/index.ts';
@@ -69,14 +68,10 @@ export const mysqldExporter: ExportedDatabase<MysqlOptions, Observed> = {
   accountWants: (stage, input, facts, observed) => {
     const context = roleContextOf(input, facts, observed);
     if (typeof context === 'string') return [];
-    const { server, role } = context.present;
+    const { server } = context.present;
     // The primary of a standby writes nothing.
     if (server.standby ?? server.leads) return [];
-    return replicated(
-      { ...context, stage, contents: {}, decision: decideRole(role).kind, hasOpened: false },
-      'account',
-      exporterAccount[observed.dialect],
-      'the exporter needs an account',
-    );
+    const because = 'the exporter needs an account';
+    return replicated({ ...context, stage }, 'account', exporterAccount[observed.dialect], because);
   },
 };

@@ -3,7 +3,7 @@
 import { clusterPause } from '../../cluster/pause.ts';
 import { rewindReport } from '../../cluster/reports/rewind.ts';
 import { serviceReport } from '../../cluster/reports/service.ts';
-import type { Profile, ProfileInput } from '../../engine/profile/profile.ts';
+import type { Profile } from '../../engine/profile/profile.ts';
 import { noStoreOf } from '../../failover/arbiter/store-outage.ts';
 import { standstillReport } from '../../failover/backlog/standstill.ts';
 import type { ServerReport } from '../../failover/role/server-report.ts';
@@ -49,8 +49,8 @@ import type { Dialect } from './dialect/dialect.ts';
 import { dialects } from './dialect/index.ts';
 import { mysqldExporter } from './exporter.ts';
 import { observe } from './observe.ts';
-import { type Observed, receivedOf, type ServerState } from './observed.ts';
-import { hasOrchestrator, type MysqlOptions, optionsSchema, problemsOf } from './options.ts';
+import { markerOf, type Observed, receivedOf, type ServerState } from './observed.ts';
+import { hasOrchestrator, type Input, type MysqlOptions, optionsSchema, problemsOf } from './options.ts';
 import { mysqlPremises } from './premises/index.ts';
 import { ariaLogReading } from './rejoin/aria-log.ts';
 import { publishCrash } from './rejoin/crash.ts';
@@ -62,7 +62,7 @@ import { errantStages } from './replication/desired/errant.ts';
 import { holdStages } from './replication/desired/hold.ts';
 import { publishServerInSync, serverInSyncStages } from './replication/desired/in-sync.ts';
 import { logSizeStages } from './replication/desired/log-size.ts';
-import { markerOf, promotion } from './replication/desired/role-input.ts';
+import { promotion } from './replication/desired/role-input.ts';
 import { takeoverStages } from './replication/desired/takeover.ts';
 import { unblockStages } from './replication/desired/unblock.ts';
 import { serverDisk } from './replication/disk.ts';
@@ -91,10 +91,9 @@ import { publishUpgrade } from './upgrade/state.ts';
  * that it received, and whether it can give copies.
  */
 export const publish = (observed: Observed): Published => {
-  const { dialect, datadir, server } = observed;
+  const { dialect, server } = observed;
   const blockers = observed.blockers?.closing ? undefined : observed.blockers;
-  const read = datadir.kind === 'known' ? datadir.value.marker : undefined;
-  const marker = read?.kind === 'ok' ? read.value : undefined;
+  const marker = markerOf(observed);
   const always = {
     ...serverReport.write({
       dialect,
@@ -146,11 +145,7 @@ const backlogOf = (dialect: Dialect, { executed, replication }: ServerState): Se
   return transactionsLeft === 0 ? undefined : { gtids, transactionsLeft };
 };
 
-const publishDurability = (
-  input: ProfileInput<MysqlOptions>,
-  observed: Observed,
-  facts: Facts,
-): Published => {
+const publishDurability = (input: Input, observed: Observed, facts: Facts): Published => {
   const marker = markerOf(observed);
   const { server } = observed;
   if (marker === undefined || server.kind === 'unknown') return {};

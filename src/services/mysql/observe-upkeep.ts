@@ -1,6 +1,6 @@
 /** Observes what no change of primary depends on: the server's contents, its backups, its package and its host. */
 
-import type { BaseFacts, ProfileInput, ServicePorts } from '../../engine/profile/profile.ts';
+import type { BaseFacts, ServicePorts } from '../../engine/profile/profile.ts';
 import type { CallContext } from '../../model/call.ts';
 import { lastKnown } from '../../model/reading.ts';
 import { earlierIn } from '../common/observe.ts';
@@ -12,8 +12,8 @@ import { observeLeftOut } from './datadir/clones.ts';
 import { observeAdoption } from './datadir/observe-adoption.ts';
 import type { Dialect } from './dialect/dialect.ts';
 import { observeConfinement, observePackage } from './observe-host.ts';
-import type { Observed } from './observed.ts';
-import type { MysqlOptions } from './options.ts';
+import { markerOf, type Observed } from './observed.ts';
+import type { Input } from './options.ts';
 
 const fields = [
   'clientMeets',
@@ -38,10 +38,9 @@ type Upkeep = Pick<Observed, (typeof fields)[number]>;
 export const earlierOf = (base: BaseFacts, unit: Observed['unit']): Observed | undefined => {
   const earlier = earlierIn<Observed>(base);
   if (earlier?.server.kind !== 'known' || unit.kind !== 'known') return undefined;
-  const marker = lastKnown(earlier.datadir)?.value.marker;
   const isSameStart =
     unit.value.active === 'active' && unit.value.invocation === lastKnown(earlier.unit)?.value.invocation;
-  return marker?.kind === 'ok' && marker.value.decided && isSameStart ? earlier : undefined;
+  return markerOf(earlier)?.decided && isSameStart ? earlier : undefined;
 };
 
 export const upkeepIn = (observed: Observed): Upkeep =>
@@ -49,7 +48,7 @@ export const upkeepIn = (observed: Observed): Upkeep =>
 
 /** Never throws. */
 export const observeUpkeep = async (
-  input: ProfileInput<MysqlOptions>,
+  input: Input,
   base: BaseFacts,
   ports: ServicePorts,
   {

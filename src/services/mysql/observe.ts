@@ -1,7 +1,7 @@
 /** Observes this host's server: its binary, unit, data directory, and its state over the local socket. */
 
 import { lastActivated } from '../../cluster/record/epochs.ts';
-import type { BaseFacts, ProfileInput, ServicePorts } from '../../engine/profile/profile.ts';
+import type { BaseFacts, ServicePorts } from '../../engine/profile/profile.ts';
 import type { CallContext } from '../../model/call.ts';
 import { ProviderError } from '../../model/errors.ts';
 import { holdPath } from '../../model/places.ts';
@@ -24,8 +24,8 @@ import type { Dialect } from './dialect/dialect.ts';
 import { chooseDialect, dialects } from './dialect/index.ts';
 import { isPortTaken } from './observe-host.ts';
 import { earlierOf, observeUpkeep, upkeepIn } from './observe-upkeep.ts';
-import type { DatadirState, Observed, ServerState } from './observed.ts';
-import { hasOrchestrator, type MysqlOptions, packagesOf } from './options.ts';
+import { type DatadirState, markerOf, type Observed, type ServerState } from './observed.ts';
+import { hasOrchestrator, type Input, type MysqlOptions, packagesOf } from './options.ts';
 import { observeTurn } from './readers/observe.ts';
 import { observeKilledCommits } from './rejoin/killed-commits.ts';
 import { observeCrash } from './rejoin/observe-crash.ts';
@@ -36,7 +36,7 @@ import { observeEquipment } from './replication/equipment.ts';
 import { readLockout } from './replication/lockout.ts';
 import { observeWitness } from './replication/observe-witness.ts';
 import { withStandstill } from './replication/standstill.ts';
-import { beginWatch, type Watch } from './replication/watched.ts';
+import { beginWatch } from './replication/watched.ts';
 import { readServerState } from './server-state.ts';
 import { observeSettings } from './settings/observe-settings.ts';
 import { observeSourceServers } from './source/observe.ts';
@@ -78,7 +78,7 @@ export const observedDialect = async (ports: ServicePorts, options: MysqlOptions
 
 /** Adds the settings check to the server's state. If that check fails, the state is returned without it. */
 const withSettings = async (
-  { options }: ProfileInput<MysqlOptions>,
+  { options }: Input,
   { at, host, identity, state }: BaseFacts,
   ports: ServicePorts,
   {
@@ -108,11 +108,8 @@ const withSettings = async (
   return settings === undefined ? server : known({ ...server.value, settings }, server.at);
 };
 
-const copyToolIn = ({ hasCopyTool }: Observed): Pick<Observed, 'hasCopyTool'> =>
-  hasCopyTool === undefined ? {} : { hasCopyTool };
-
 const copiesSeen = async (
-  { service, options }: ProfileInput<MysqlOptions>,
+  { service, options }: Input,
   base: BaseFacts,
   ports: ServicePorts,
   dialect: Dialect,
@@ -168,23 +165,8 @@ const observeLockout = async (
   return lockout.kind === 'known' ? { lockout: lockout.value } : {};
 };
 
-const watched = (
-  watch: Watch,
-  { dialect, datadir, server }: Pick<Observed, 'datadir' | 'server'> & { readonly dialect: Dialect },
-): Pick<Observed, 'watchedSince'> => {
-  const marker = lastKnown(datadir)?.value.marker;
-  if (server.kind === 'unknown' || marker?.kind !== 'ok') return {};
-  const reading = { server: marker.value.server, executed: server.value.executed, at: server.at };
-  return { watchedSince: watch(dialect, reading) };
-};
-
 /** Reads the unit, the data directory and the server. `earlier`: set if this pass takes all else from that observation. */
-const observeServer = async (
-  { options }: ProfileInput<MysqlOptions>,
-  base: BaseFacts,
-  ports: ServicePorts,
-  ctx: CallContext,
-) => {
+const observeServer = async ({ options }: Input, base: BaseFacts, ports: ServicePorts, ctx: CallContext) => {
   const last = earlierIn<Observed>(base);
   const { dialect, installed } =
     last?.server.kind === 'known'
@@ -225,7 +207,7 @@ const observeServer = async (
 
 /** One full observation of the server. Never throws. */
 export const observe = async (
-  input: ProfileInput<MysqlOptions>,
+  input: Input,
   base: BaseFacts,
   ports: ServicePorts,
   outer: CallContext,
@@ -247,10 +229,11 @@ export const observe = async (
   const isTaken = isDown && server.kind === 'unknown' && (await isPortTaken(ports.files, options.port));
   // Only the server's core package may be there: a program without its unit.
   const unitless = dialect.name === 'mariadb' && unit.kind === 'known' && unit.value.load === 'not-found';
-  const { kept, marker, entries = [] } = lastKnown(datadir)?.value ?? {};
+  const { kept, entries = [] } = lastKnown(datadir)?.value ?? {};
+  const marker = markerOf({ datadir });
   const replication = server.kind === 'known' ? server.value.replication : undefined;
   const toMembers = { ...ports, sql: memberSql(ports, base.peers) };
-  const isMember = marker?.kind === 'ok' && marker.value.decided;
+  const isMember = marker?.decided === true;
   const tls = earlier ? earlier.tls : await observeTls(input, base, ports.files, { dialect, isMember });
   const asked = { dialect: dialect.name, socket: options.socket, replication };
   const [whole, copies, removing, blockers, applierBlockers, hold] = await Promise.all([
@@ -258,13 +241,14 @@ export const observe = async (
       ? unknown<ServerState>(because)
       : withSettings(input, base, ports, { dialect, unit, datadir, server, ...(tls && { tls }) }, ctx),
     earlier && base.rebuild === undefined
-      ? copyToolIn(earlier)
+      ? earlier.hasCopyTool !== undefined && { hasCopyTool: earlier.hasCopyTool }
       : copiesSeen(input, base, toMembers, dialect, datadir, ctx),
     kept !== undefined && isRemoving(ports, input.service, ctx),
     observeBlockers(base, ports, asked, ctx),
     observeApplierBlockers(base, ports, asked, ctx),
     hasOrchestrator(input.config) ? observeHold(ports) : {},
   ]);
+  const seen = marker && whole.kind === 'known' ? { dialect, marker, server: whole.value } : undefined;
   return {
     dialect: dialect.name,
     installed: installed && !unitless,
@@ -281,7 +265,10 @@ export const observe = async (
     ...copies,
     ...upgrade,
     ...hold,
-    ...watched(watch, { dialect, datadir, server: whole }),
+    ...(marker &&
+      whole.kind === 'known' && {
+        watchedSince: watch(dialect, { server: marker.server, executed: whole.value.executed, at: whole.at }),
+      }),
     ...(await observeCrash(input, base, ports, { dialect: dialect.name, unit, datadir, server })),
     ...(dialect.name === 'mariadb' && {
       killedCommits: observeKilledCommits(
@@ -300,23 +287,8 @@ export const observe = async (
           ...(applierBlockers && { applierBlockers }),
           ...observeSourceServers(options, base, ports, whole.value),
           ...(isMember && { equipment: observeEquipment(ports.sql, options.socket, base.at.mono) }),
-          ...(isMember &&
-            (await observeLockout(
-              options,
-              base,
-              ports,
-              { dialect, marker: marker.value, server: whole.value },
-              ctx,
-            ))),
-          ...(marker?.kind === 'ok'
-            ? await observeWitness(
-                input,
-                base,
-                toMembers,
-                { dialect, marker: marker.value, server: whole.value },
-                ctx,
-              )
-            : {}),
+          ...(seen && isMember && (await observeLockout(options, base, ports, seen, ctx))),
+          ...(seen && (await observeWitness(input, base, toMembers, seen, ctx))),
           ...(await observeTurn(input, base, toMembers, { dialect, server: whole.value }, ctx)),
         }
       : {}),

@@ -155,7 +155,6 @@ export interface ServerState {
   /** It has the ledger of a live drill that has ended, or was killed. */
   readonly staleLedger?: true;
   readonly version: string;
-  readonly serverUuid?: string;
   readonly serverId: number;
   /** The cluster follows a source, and must write no transaction. */
   readonly standby?: Standby<ReplicationState>;
@@ -403,3 +402,7 @@ export interface Observed {
   /** Messages about lines that must be removed from a server's option files before it is adopted. */
   readonly unfitLines?: readonly string[];
 }
+
+/** Undefined unless the data directory was read, and has a valid marker. */
+export const markerOf = ({ datadir }: Pick<Observed, 'datadir'>): Marker | undefined =>
+  datadir.kind === 'known' && datadir.value.marker.kind === 'ok' ? datadir.value.marker.value : undefined;

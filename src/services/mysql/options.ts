@@ -181,6 +181,8 @@ export const optionsSchema = z.strictObject({
 
 export type MysqlOptions = z.output<typeof optionsSchema>;
 
+export type Input = ProfileInput<MysqlOptions>;
+
 export const packagesOf = ({ packages }: MysqlOptions) =>
   Array.isArray(packages) ? { server: packages, also: [] } : { ...packages };
 
@@ -209,7 +211,7 @@ const durabilityProblems = ({ durability, fencing }: MysqlOptions): readonly str
 export const hasOrchestrator = ({ services }: AgentConfig): boolean =>
   Object.values(services).some(({ profile }) => profile === 'orchestrator');
 
-const failoverProblems = ({ options, config }: ProfileInput<MysqlOptions>): readonly string[] => {
+const failoverProblems = ({ options, config }: Input): readonly string[] => {
   if (options.failover !== 'agents') return [];
   return [
     ...(hasOrchestrator(config)
@@ -240,7 +242,7 @@ const adoptionProblems = ({ adopt }: MysqlOptions, { cluster }: AgentConfig): re
     : [];
 
 /** Reports settings that the agent manages itself, and values that the server cannot read or has no memory for. */
-export const problemsOf = ({ service, options, config }: ProfileInput<MysqlOptions>): readonly string[] => [
+export const problemsOf = ({ service, options, config }: Input): readonly string[] => [
   ...failoverProblems({ service, options, config }),
   ...choiceProblems('switchover', options),
   ...choiceProblems('failover_first', options),

@@ -9,7 +9,9 @@ import type { Requirement } from './requirement.ts';
 type Reader = Pick<Files, 'read'>;
 
 /** Undefined: the server has no certificate of the cluster. */
-const memberTls = async (...[files, to]: Parameters<typeof readClientTls>): Promise<SqlTls | undefined> => {
+export const memberTls = async (
+  ...[files, to]: Parameters<typeof readClientTls>
+): Promise<SqlTls | undefined> => {
   const tls = await readClientTls(files, to);
   return tls && { ...tls, ...(await readOwnCertificate(files)) };
 };

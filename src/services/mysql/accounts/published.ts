@@ -2,7 +2,6 @@
 
 import * as z from 'zod';
 import { serviceReport } from '../../../cluster/reports/service.ts';
-import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import { factsOf } from '../../../failover/lossless/origin.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { field } from '../../../model/fields.ts';
@@ -12,7 +11,7 @@ import { declareReport } from '../../../model/report.ts';
 import { dialects } from '../dialect/index.ts';
 import { followingNote } from '../notes.ts';
 import type { Observed } from '../observed.ts';
-import type { MysqlOptions } from '../options.ts';
+import type { Input } from '../options.ts';
 import { tlsModeOf } from '../tls/mode.ts';
 import { requirementOn, requirements, weakest } from './requirement.ts';
 import { accountsIn, loginTag, outdatedAccounts, plainRules } from './wanted.ts';
@@ -38,11 +37,7 @@ export const clientLoginsReport = declareReport('Another service that logs in to
     .describe("the requirement that it meets, and whether it has the secret's logins"),
 });
 
-export const publishLogins = (
-  { service, options }: ProfileInput<MysqlOptions>,
-  observed: Observed,
-  facts: Facts,
-): Published => {
+export const publishLogins = ({ service, options }: Input, observed: Observed, facts: Facts): Published => {
   const record = lastKnown(facts.roles)?.value;
   const isOff = tlsModeOf(options, record) === 'off';
   // An outsider may use the accounts of a cluster that began without TLS, and nobody has asked to lock it out.

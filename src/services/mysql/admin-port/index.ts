@@ -1,7 +1,6 @@
 /** Adds the admin port to the profile: the agent's way into a server whose connections are all in use (docs/mysql/connections.md). */
-import type { BaseFacts, Profile, ProfileInput, ServicePorts } from '../../../engine/profile/profile.ts';
+import type { BaseFacts, Profile, ServicePorts } from '../../../engine/profile/profile.ts';
 import { adminPortReport } from '../../../failover/role/admin-port-report.ts';
-import { decideRole } from '../../../failover/role/decide.ts';
 import { serverReport } from '../../../failover/role/server-report.ts';
 import type { CallContext } from '../../../model/call.ts';
 import type { Facts } from '../../../model/facts.ts';
@@ -15,13 +14,11 @@ import { number } from '../dialect/rows.ts';
 import { bounded } from '../observe.ts';
 import { isPortTaken } from '../observe-host.ts';
 import type { Observed, ServerState } from '../observed.ts';
-import type { MysqlOptions } from '../options.ts';
+import type { Input, MysqlOptions } from '../options.ts';
 import { roleContextOf } from '../replication/desired/context.ts';
 import { adminAccountStatements, adminLoginWants, hasAdminAccount } from './account.ts';
 import { lastingQuestion, roomWants } from './room.ts';
 import { adminPortWarning } from './verdicts.ts';
-
-type Input = ProfileInput<MysqlOptions>;
 
 interface AdminPortState {
   /** Another program listens there, so the server would not start with that port. */
@@ -78,13 +75,12 @@ const observeAdminPort = async (
 const accountWants = (stage: string, input: Input, facts: Facts, seen: Seen): readonly Want[] => {
   const context = roleContextOf(input, facts, seen);
   const bundle = lastKnown(facts.secrets)?.value;
-  const { contents } = seen;
-  if (typeof context === 'string' || bundle === undefined || contents === undefined) return [];
-  const { server, role } = context.present;
+  if (typeof context === 'string' || bundle === undefined || seen.contents === undefined) return [];
+  const { server } = context.present;
   // The primary of a standby writes nothing.
   if (input.options.admin_port === false || (server.standby ?? server.leads)) return [];
   return replicated(
-    { ...context, stage, contents, decision: decideRole(role).kind, hasOpened: false },
+    { ...context, stage },
     'account',
     adminAccountStatements(seen.dialect, server, bundle),
     'the agent and other members need a way into a full server',

@@ -3,7 +3,6 @@
  * member needs a connection, the limit follows the number of those in use, which keeps that one connection free. Pure.
  */
 import { highestClaim } from '../../../cluster/record/epochs.ts';
-import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import { lastRemoval } from '../../../failover/lossless/witnesses.ts';
 import { type ServerReport, serverReport } from '../../../failover/role/server-report.ts';
 import { adminUser } from '../../../model/admin-port.ts';
@@ -18,7 +17,7 @@ import type { Want } from '../../../model/want.ts';
 import { evenPaused, note, sql, waitFor } from '../desired/steps.ts';
 import { quote } from '../dialect/conditional.ts';
 import type { DialectName, ServerState } from '../observed.ts';
-import type { MysqlOptions } from '../options.ts';
+import type { Input } from '../options.ts';
 
 export const roomNote = declareNote(
   '<service>.room',
@@ -77,7 +76,7 @@ export interface Crowd {
 /** The note is written first and cleared last, so that the next run sets back what a killed one has raised. */
 export const roomWants = (
   stage: string,
-  { service, options }: ProfileInput<MysqlOptions>,
+  { service, options }: Input,
   facts: Facts,
   { start, limit, lasting }: Crowd,
 ): readonly Want[] => {

@@ -2,24 +2,23 @@
  * Tracks up to when the other members and the log archive have this server's writes, from the agents' status and from what
  * the backup runs stored.
  */
+
 import { clusterStatuses } from '../../../cluster/record/epochs.ts';
 import { newestVoters } from '../../../cluster/voters/listed.ts';
-import type { BaseFacts, ProfileInput, ServicePorts } from '../../../engine/profile/profile.ts';
+import type { BaseFacts, ServicePorts } from '../../../engine/profile/profile.ts';
 import { serverReport } from '../../../failover/role/server-report.ts';
-import type { Sql } from '../../../host/sql/port.ts';
 import type { ArchiveJobStatus } from '../../../model/archive-status.ts';
 import type { Timing } from '../../../model/backup.ts';
 import type { BackupJobStatus } from '../../../model/backup-status.ts';
 import type { PeerAnswer } from '../../../model/peer.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { isFreshStatus } from '../../../model/report.ts';
+import { perServer } from '../../common/per-server.ts';
 import { copiesReport } from '../datadir/report.ts';
 import { logsNote } from '../notes.ts';
 import type { Lacking } from '../observed.ts';
-import type { MysqlOptions } from '../options.ts';
+import type { Input } from '../options.ts';
 import { readArchiveStatus, readBackupStatus, readTiming } from './check.ts';
-
-type Input = ProfileInput<MysqlOptions>;
 
 /** The key for the binary log archive that `backup.logs` fills. */
 export const archive = 'backup.logs';
@@ -117,17 +116,15 @@ export const notedLacking = ({ state }: Pick<BaseFacts, 'state'>, service: strin
   logsNote(service).read(state).since;
 
 /** This process's last result, by SQL client and socket. */
-const cache = new WeakMap<Sql, Map<string, Lacking>>();
+const memoryOf = perServer<{ last?: Lacking }>(() => ({}));
 
 export const observeLacking = async (
   input: Input,
   base: BaseFacts,
   { sql, files }: Pick<ServicePorts, 'sql' | 'files'>,
 ): Promise<Lacking> => {
-  const { socket } = input.options;
-  const ours = cache.get(sql) ?? new Map<string, Lacking>();
-  cache.set(sql, ours);
-  const last = ours.get(socket);
+  const memory = memoryOf(sql, input.options.socket);
+  const { last } = memory;
   const before = { ...notedLacking(base, input.service), ...last };
   const isFirst = last === undefined && isFirstObservation(base, input.service);
   const seen = { logs: await readArchiveStatus(files), backups: await readBackupStatus(files) };
@@ -136,6 +133,6 @@ export const observeLacking = async (
     ...unstored(await readTiming(input.options, files), seen, before, base.at.wall),
   };
   // Not cached before the members are known, because the result then says nothing about them.
-  if (lastKnown(base.members) !== undefined) ours.set(socket, found);
+  if (lastKnown(base.members) !== undefined) memory.last = found;
   return found;
 };

@@ -3,13 +3,12 @@
  * short they go sooner, and as a last resort even while they are needed. Pure.
  */
 
-import type { BaseFacts, ProfileInput } from '../../../engine/profile/profile.ts';
+import type { BaseFacts } from '../../../engine/profile/profile.ts';
 import { copyReserve } from '../../../model/copy.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { logsNote } from '../notes.ts';
-import type { DatadirState, Observed, OldLog, SourceLogs } from '../observed.ts';
-import type { MysqlOptions } from '../options.ts';
-import { markerOf } from '../replication/desired/role-input.ts';
+import { type DatadirState, markerOf, type Observed, type OldLog, type SourceLogs } from '../observed.ts';
+import type { Input } from '../options.ts';
 import type { LogHoldMessages } from '../verdicts.ts';
 import { ageOf } from './expiry.ts';
 import { type LogNeed, logNeeds } from './logs-needed.ts';
@@ -112,7 +111,7 @@ export const notedPurge = ({ state }: Pick<BaseFacts, 'state'>, service: string)
 
 /** Which logs to keep and to purge. Undefined while the server, the members or the data's owner is not known. */
 export const holdOf = (
-  input: ProfileInput<MysqlOptions>,
+  input: Input,
   base: BaseFacts,
   observed: Observed,
 ): (Hold & Pick<HoldInput, 'room' | 'gone'>) | undefined => {

@@ -1,14 +1,12 @@
 /** Lists who needs this server's binary logs, and from when on. Pure. */
 import { beganWithData } from '../../../cluster/record/epochs.ts';
-import type { BaseFacts, ProfileInput } from '../../../engine/profile/profile.ts';
+import type { BaseFacts } from '../../../engine/profile/profile.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { noCloneBecause } from '../datadir/clones.ts';
 import { givesCopies } from '../datadir/copies.ts';
 import type { Observed } from '../observed.ts';
-import type { MysqlOptions } from '../options.ts';
+import type { Input } from '../options.ts';
 import { archive, backupOn, byHand } from './lacking.ts';
-
-type Input = ProfileInput<MysqlOptions>;
 
 export interface LogNeed {
   /** An instance id, or another name for messages. */

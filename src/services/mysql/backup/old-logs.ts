@@ -2,10 +2,12 @@
  * Finds a server's oldest binary logs. They are purged in batches: during a purge the server cannot start a new log, and
  * then every commit waits.
  */
+
 import { basename, dirname, join } from 'node:path';
 import type { Files } from '../../../host/files/port.ts';
 import type { Sql } from '../../../host/sql/port.ts';
 import type { CallContext } from '../../../model/call.ts';
+import { perServer } from '../../common/per-server.ts';
 import type { Dialect } from '../dialect/dialect.ts';
 import type { Observed, OldLog, ServerState, SourceLogs } from '../observed.ts';
 
@@ -71,7 +73,7 @@ interface CachedOwnLogs {
 }
 
 /** This process's cache, by SQL client and socket. */
-const cache = new WeakMap<Sql, Map<string, CachedOwnLogs>>();
+const memoryOf = perServer<{ last?: CachedOwnLogs }>(() => ({}));
 
 /**
  * Whether the binary logs begin with the first transaction. Queried once for each oldest log, and never when disk space is
@@ -84,16 +86,15 @@ export const observeOwnLogs = async (
   { oldLogs, isShort }: Pick<Observed, 'oldLogs'> & { readonly isShort: boolean },
   ctx: CallContext,
 ): Promise<Pick<Observed, 'ownLogs'>> => {
-  const ours = cache.get(sql) ?? new Map<string, CachedOwnLogs>();
-  cache.set(sql, ours);
+  const memory = memoryOf(sql, socket);
   const next = oldLogs?.[0]?.next;
   if (next === undefined) return {};
-  const last = ours.get(socket);
+  const { last } = memory;
   const isSame = last?.found !== undefined && last.next === next;
   if (!isSame && !isShort) {
     const [rows] = await sql.query({ socket }, [dialect.logsQuery], ctx).catch(() => []);
-    ours.set(socket, { next, found: rows && dialect.readLogs(rows) });
-  } else if (last !== undefined && last.next !== next) ours.set(socket, { next, found: 'cut' });
-  const ownLogs = ours.get(socket)?.found;
+    memory.last = { next, found: rows && dialect.readLogs(rows) };
+  } else if (last !== undefined && last.next !== next) memory.last = { next, found: 'cut' };
+  const ownLogs = memory.last?.found;
   return ownLogs === undefined ? {} : { ownLogs };
 };

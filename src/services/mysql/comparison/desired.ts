@@ -1,6 +1,4 @@
 /** The stages of comparisons: the unit that runs one when it is due, the primary's grant, and the notes. Pure. */
-import type { ProfileInput } from '../../../engine/profile/profile.ts';
-import { decideRole } from '../../../failover/role/decide.ts';
 import { comparisonPrivileges, grantRequestFile, type Scope } from '../../../model/comparison.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { runtimeDirectory } from '../../../model/places.ts';
@@ -12,11 +10,9 @@ import { noteStage, runningUnit, sideStage } from '../../common/desired-stage.ts
 import { accountName } from '../accounts/login-table.ts';
 import { besideServer } from '../backup/desired/backup-timer.ts';
 import { replicated } from '../contents/desired/steps.ts';
-import type { MysqlOptions } from '../options.ts';
+import type { Input } from '../options.ts';
 import { roleContextOf } from '../replication/desired/context.ts';
 import { comparedSinceOf, hasAnswered, type Seen, type Standing } from './standing.ts';
-
-type Input = ProfileInput<MysqlOptions>;
 
 export const compareUnit = 'hostkeel-compare.service';
 export const grantRequestPath = `${runtimeDirectory}/${grantRequestFile}`;
@@ -98,14 +94,8 @@ const grantStages = (input: Input, facts: Facts, seen: Seen): readonly DesiredSt
   const { service } = input;
   const stage = `${service}/compare-grant`;
   const because = 'a replica is to compare its data with this primary';
-  const decision = decideRole(context.present.role).kind;
   const grant = `GRANT ${comparisonPrivileges.join(', ')} ON *.* TO ${accountName(username)}`;
-  const wants = replicated(
-    { ...context, stage, contents: {}, decision, hasOpened: false },
-    'grant',
-    [grant],
-    because,
-  );
+  const wants = replicated({ ...context, stage }, 'grant', [grant], because);
   if (wants.length === 0) return [];
   // The request goes first, so that a grant which fails is not repeated for ever.
   const answered = { kind: 'absent', path: grantRequestPath, because } as const;

@@ -1,12 +1,13 @@
 /** Adds comparisons to the profile: it publishes what `agent compare` has left on this host, and runs it when one is due. */
+
 import type { Profile, ServicePorts } from '../../../engine/profile/profile.ts';
 import { comparisonFile, decodeComparisonStatus } from '../../../model/comparison.ts';
 import { stateDirectory } from '../../../model/places.ts';
 import { earlierIn } from '../../common/observe.ts';
+import { perServer } from '../../common/per-server.ts';
 import { roleStage } from '../../common/replication/role-stages.ts';
 import type { Observed } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
-import { perServer } from '../per-server.ts';
 import { compareUnit, comparisonStages, grantRequestPath } from './desired.ts';
 import { publishComparison, type Seen, standingOf } from './standing.ts';
 

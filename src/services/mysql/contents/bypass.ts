@@ -1,12 +1,11 @@
 /** What the check `read-only` says of accounts that read_only does not stop. Pure. */
 
-import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import { shellWord } from '../../../lib/shell.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { CheckVerdict } from '../../common/check-verdict.ts';
 import { ownUsers } from '../accounts/wanted.ts';
 import type { Observed, ServerState } from '../observed.ts';
-import type { MysqlOptions } from '../options.ts';
+import type { Input } from '../options.ts';
 import type { Grantee } from './observed.ts';
 import { parseGrantee, remoteBypass, revokeStatement } from './privileges.ts';
 
@@ -17,10 +16,7 @@ export interface BypassRules {
   readonly roles: readonly Grantee[];
 }
 
-export const bypassRules = (
-  { options }: ProfileInput<MysqlOptions>,
-  { server, contents }: Observed,
-): BypassRules => {
+export const bypassRules = ({ options }: Input, { server, contents }: Observed): BypassRules => {
   const state = lastKnown(server)?.value;
   const own = state === undefined ? [] : ownUsers(state);
   const holders = state && remoteBypass(state, contents?.privileges?.roles ?? [], own).holders;

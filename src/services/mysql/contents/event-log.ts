@@ -3,9 +3,8 @@
  * remembers a position in its own binary log at which it knew all events. Once promoted, it reads on from there.
  */
 import { ProviderError } from '../../../model/errors.ts';
-import { number, text } from '../dialect/rows.ts';
+import { type Ask, number, text } from '../dialect/rows.ts';
 import type { ServerState } from '../observed.ts';
-import type { Ask } from '../per-server.ts';
 import { afterChanges, type EventChange, eventChange, eventKey, type Statuses } from './event-changes.ts';
 import type { EventsState, ScheduledEvent } from './observed.ts';
 

@@ -1,14 +1,14 @@
 /** Reads the events, tables and accounts of this host's server. */
 
-import type { ProfileInput, ServicePorts } from '../../../engine/profile/profile.ts';
+import type { ServicePorts } from '../../../engine/profile/profile.ts';
 import type { Files } from '../../../host/files/port.ts';
 import type { CallContext } from '../../../model/call.ts';
 import { within } from '../../common/observe.ts';
+import { perServer } from '../../common/per-server.ts';
 import type { Dialect } from '../dialect/dialect.ts';
-import { column, number, text } from '../dialect/rows.ts';
+import { type Ask, askerOf, column, number, text } from '../dialect/rows.ts';
 import type { Observed, ServerState } from '../observed.ts';
-import type { MysqlOptions } from '../options.ts';
-import { type Ask, perServer } from '../per-server.ts';
+import type { Input, MysqlOptions } from '../options.ts';
 import { configuredIn } from '../settings/configured.ts';
 import { type LogMemory, logEnd, remember, withLogged } from './event-log.ts';
 import { eventsQuestion, notesQuestion, readEvents } from './events.ts';
@@ -45,7 +45,7 @@ const isSchedulerWanted = async (
 
 const readContents = async (
   ask: Ask,
-  { options }: ProfileInput<MysqlOptions>,
+  { options }: Input,
   { files, sql }: ServicePorts,
   seen: Seen,
 ): Promise<Contents & { readonly changes?: string }> => {
@@ -76,19 +76,14 @@ const readContents = async (
 
 /** Reads the server's events, privileges and tables. Never throws. */
 export const observeContents = async (
-  input: ProfileInput<MysqlOptions>,
+  input: Input,
   ports: ServicePorts,
   seen: Seen,
   outer: CallContext,
 ): Promise<Pick<Observed, 'contents'>> => {
   const { socket } = input.options;
   const ctx = within(outer, readTimeoutMs);
-  const ask: Ask = (statements) =>
-    ports.sql.query(
-      { socket },
-      statements.map((statement) => [statement]),
-      ctx,
-    );
+  const ask = askerOf(ports.sql, socket, ctx);
   const { changes, ...contents } = await readContents(ask, input, ports, seen).catch(() => ({
     changes: undefined,
   }));

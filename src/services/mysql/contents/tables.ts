@@ -2,12 +2,13 @@
  * Finds the tables that replication cannot keep equal. The server opens every table's definition for that, so a scan runs in
  * the background, and its result is kept until tables are created, altered or dropped.
  */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Row, Sql } from '../../../host/sql/port.ts';
 import { runningMs } from '../../../lib/running.ts';
+import { perServer } from '../../common/per-server.ts';
 import { number, text } from '../dialect/rows.ts';
 import type { DialectName } from '../observed.ts';
-import { perServer } from '../per-server.ts';
 import type { SomeTables, TablesState } from './observed.ts';
 
 const changing = [

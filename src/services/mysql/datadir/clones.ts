@@ -4,10 +4,10 @@ import type { Sql } from '../../../host/sql/port.ts';
 import type { CallContext } from '../../../model/call.ts';
 import { leftOutByClone } from '../../../model/copy.ts';
 import type { Instant } from '../../../model/time.ts';
+import { perServer } from '../../common/per-server.ts';
 import { mysql } from '../dialect/mysql.ts';
 import { text } from '../dialect/rows.ts';
 import type { Observed } from '../observed.ts';
-import { perServer } from '../per-server.ts';
 import { hasGrants } from '../replication/desired/accounts.ts';
 
 /** Time between two checks, in ms. The query reads through all of the server's tables. */

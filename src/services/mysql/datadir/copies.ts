@@ -4,13 +4,12 @@ import { beganWithData, highestClaim, lastActivated } from '../../../cluster/rec
 import type { BaseFacts, ServicePorts } from '../../../engine/profile/profile.ts';
 import { serverReport } from '../../../failover/role/server-report.ts';
 import type { Files } from '../../../host/files/port.ts';
-import type { Row, SqlEndpoint } from '../../../host/sql/port.ts';
+import type { Row, Sql, SqlEndpoint } from '../../../host/sql/port.ts';
 import { isFields, parseJson } from '../../../lib/json.ts';
 import { parseSize } from '../../../lib/quantity.ts';
 import type { CallContext } from '../../../model/call.ts';
 import { type CopyProgress, progressFile } from '../../../model/copy.ts';
 import { lastKnown } from '../../../model/reading.ts';
-import type { Text } from '../../../model/secret.ts';
 import type { PackageWant } from '../../../model/want.ts';
 import type { Dialect } from '../dialect/dialect.ts';
 import { number, text } from '../dialect/rows.ts';
@@ -82,19 +81,20 @@ export const isPrimaryUnreachable = ({ roles, peers }: BaseFacts): boolean => {
  */
 const shortLogs = { bytes: 16 * 1024 ** 2, transactions: 10_000 };
 
-const executed: { readonly [name in DialectName]: string } = {
-  mariadb: 'gtid_binlog_state',
-  mysql: 'gtid_executed',
+/** Asks the primary about its binary logs. `oldest`: the answer to the dialect's `logsQuery`. */
+const askLogs = async (
+  sql: Sql,
+  { endpoint }: PrimaryEndpoint,
+  { name, logsQuery }: Dialect,
+  ctx: CallContext,
+) => {
+  const executed = name === 'mariadb' ? 'gtid_binlog_state' : 'gtid_executed';
+  const state = `SELECT @@global.${executed} AS executed, @@global.binlog_expire_logs_seconds AS expiry`;
+  // The list comes first: on a full disk MariaDB answers neither, and purges no log whose events a query waits for.
+  const questions = [['SHOW BINARY LOGS'], logsQuery, [state]];
+  const [files = [], oldest = [], [has] = []] = await sql.query(endpoint, questions, ctx);
+  return { oldest, has, logBytes: files.reduce((sum, row) => sum + number(row, 'File_size'), 0) };
 };
-
-/** Asks for the server's GTIDs (`executed`) and for how long it keeps its binary logs (`expiry`). */
-const executedQuery = (name: DialectName): Text => [
-  `SELECT @@global.${executed[name]} AS executed, @@global.binlog_expire_logs_seconds AS expiry`,
-];
-
-/** The total size in an answer to SHOW BINARY LOGS. */
-const bytesOfLogs = (files: readonly Row[]): number =>
-  files.reduce((sum, row) => sum + number(row, 'File_size'), 0);
 
 /**
  * Whether the primary's binary logs hold everything that was ever written. Asks the primary's server itself: its agent's
@@ -110,9 +110,7 @@ export const observeSource = async (
 ): Promise<PrimaryLogs | undefined> => {
   const primary = otherPrimary(base, port);
   if (primary === undefined) return undefined;
-  // The list comes first: on a full disk MariaDB answers neither, and purges no log whose events a query waits for.
-  const questions = [['SHOW BINARY LOGS'], dialect.logsQuery, executedQuery(dialect.name)] as const;
-  const [files = [], oldest = [], [has = {}] = []] = await sql.query(primary.endpoint, questions, ctx);
+  const { oldest, has, logBytes } = await askLogs(sql, primary, dialect, ctx);
   const logs = dialect.readLogs(oldest);
   if (logs === undefined)
     throw new Error(`the binary log of ${primary.instance} does not list the GTIDs that precede it`);
@@ -121,7 +119,7 @@ export const observeSource = async (
   const wasUpgraded = record?.writers.some(({ version }) => version !== undefined);
   if (logs === 'cut' || beganWithData(record) || wasUpgraded) return 'cut';
   const transactions = dialect.behind('', text(has, 'executed')) ?? 0;
-  return bytesOfLogs(files) > shortLogs.bytes || transactions > shortLogs.transactions ? 'long' : 'whole';
+  return logBytes > shortLogs.bytes || transactions > shortLogs.transactions ? 'long' : 'whole';
 };
 
 const phases = ['connecting', 'receiving', 'preparing', 'done', 'failed', 'none'];
@@ -175,12 +173,11 @@ export const recipientCommand = (
   { port, bytesPerSecond }: CopyPlace,
   service: string,
 ): readonly string[] => {
-  const agent = '/usr/bin/agent';
-  const verb = 'take-copy';
+  const take = ['/usr/bin/agent', 'take-copy'];
   const place = `${address}:${port}`;
   return bytesPerSecond === undefined
-    ? [agent, verb, directory, instance, place, service, 'mysql']
-    : [agent, verb, 'clone', directory, instance, place, 'mysql', String(bytesPerSecond)];
+    ? [...take, directory, instance, place, service, 'mysql']
+    : [...take, 'clone', directory, instance, place, 'mysql', String(bytesPerSecond)];
 };
 
 /** The GTIDs that precede the oldest binary log; undefined when the answer does not say. */
@@ -194,18 +191,15 @@ const goneOf = (name: DialectName, rows: readonly Row[]): string | undefined => 
 export const observeReach = async (
   { sql }: Pick<ServicePorts, 'sql'>,
   base: BaseFacts,
-  { name, logsQuery }: Dialect,
+  dialect: Dialect,
   port: number,
   ctx: CallContext,
 ): Promise<LogReach> => {
   const primary = otherPrimary(base, port);
   if (primary === undefined) throw new Error('the record names no other primary');
-  // The files first, as in `observeSource`.
-  const questions = [['SHOW BINARY LOGS'], logsQuery, executedQuery(name)] as const;
-  const [files = [], logs = [], [has] = []] = await sql.query(primary.endpoint, questions, ctx);
-  const gone = goneOf(name, logs);
+  const { oldest, has, logBytes } = await askLogs(sql, primary, dialect, ctx);
+  const gone = goneOf(dialect.name, oldest);
   if (gone === undefined || has === undefined)
     throw new Error(`the binary log of ${primary.instance} does not list the GTIDs that precede it`);
-  const logBytes = bytesOfLogs(files);
   return { gone, executed: text(has, 'executed'), expiry: number(has, 'expiry'), logBytes };
 };

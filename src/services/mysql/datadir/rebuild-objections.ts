@@ -2,9 +2,9 @@
 
 import type { Objection } from '../../../model/switchover.ts';
 import { objectionsFrom } from '../../common/replication/rebuild-objections.ts';
+import { markerOf } from '../observed.ts';
 import { wasSaved } from '../rejoin/repair.ts';
 import { standInOf } from '../rejoin/stand-in.ts';
-import { markerOf } from '../replication/desired/role-input.ts';
 import type { RebuildContext } from './rebuild-context.ts';
 import { replicaObjections } from './rebuild-replicas.ts';
 

@@ -3,19 +3,15 @@
  * (docs/mysql/operations.md). Pure.
  */
 import { activationOf, highestClaim } from '../../../cluster/record/epochs.ts';
-import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { RebuildDecision, RebuildStep, RebuildView } from '../../../model/rebuild.ts';
 import type { RoleRecord } from '../../../model/roles.ts';
 import { errantNote, joinedNote, openAlterNote, rebuildNote } from '../notes.ts';
-import type { Observed } from '../observed.ts';
-import type { MysqlOptions } from '../options.ts';
+import { markerOf, type Observed } from '../observed.ts';
+import type { Input } from '../options.ts';
 import { hasApplierFailed, isPurged } from '../replication/desired/broken.ts';
-import { markerOf } from '../replication/desired/role-input.ts';
 import { foreignEntries } from './desired/foreign.ts';
-
-type Input = ProfileInput<MysqlOptions>;
 
 /** How long the new server must seem errant to count as broken, in ms. The primary's status may be older than the copy. */
 const errantMs = 60_000;

@@ -3,7 +3,6 @@
  * (docs/mysql/operations.md). Pure.
  */
 
-import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import { comparisonReport } from '../../../failover/role/comparison-report.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
@@ -17,11 +16,11 @@ import {
 } from '../../common/replication/rebuild-scope.ts';
 import { showErrant } from '../gtid/select.ts';
 import { errantNote, rebuildNote } from '../notes.ts';
-import type { Observed } from '../observed.ts';
-import type { MysqlOptions } from '../options.ts';
+import { markerOf, type Observed } from '../observed.ts';
+import type { Input } from '../options.ts';
 import { repairObjections, repairSeen } from '../rejoin/repair.ts';
 import { hasApplierFailed } from '../replication/desired/broken.ts';
-import { incarnationOf, markerOf } from '../replication/desired/role-input.ts';
+import { incarnationOf } from '../replication/desired/role-input.ts';
 import { errantApart, errantBeside } from '../replication/errant.ts';
 import { dialectOf } from '../source/dialect.ts';
 import { copyPlace } from './copies.ts';
@@ -31,8 +30,6 @@ import type { RebuildContext } from './rebuild-context.ts';
 import { rebuildObjections } from './rebuild-objections.ts';
 import { causeOf, isWritablePrimary, rebuildProgress } from './rebuild-progress.ts';
 import { mayDiffer } from './report.ts';
-
-type Input = ProfileInput<MysqlOptions>;
 
 /** The primary's logs have led to this data, or its backups may hold it. So they would lead to the same fault. */
 const hasFaultyData = (service: string, facts: Facts, observed: Observed): boolean => {

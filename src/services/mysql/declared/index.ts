@@ -1,6 +1,6 @@
 /** Adds `databases` and `users` to the profile. Without these options it reads and publishes nothing more. */
 import { serviceReport } from '../../../cluster/reports/service.ts';
-import type { Profile, ProfileInput } from '../../../engine/profile/profile.ts';
+import type { Profile } from '../../../engine/profile/profile.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown, type Reading, unknown } from '../../../model/reading.ts';
 import type { Published } from '../../../model/report.ts';
@@ -11,7 +11,7 @@ import { attempt, earlierIn } from '../../common/observe.ts';
 import { roleStage } from '../../common/replication/role-stages.ts';
 import { bounded, observedDialect } from '../observe.ts';
 import type { Observed } from '../observed.ts';
-import type { MysqlOptions } from '../options.ts';
+import type { Input, MysqlOptions } from '../options.ts';
 import type { Catalog } from './catalog.ts';
 import { accountsOf } from './changes.ts';
 import { changeStages } from './desired.ts';
@@ -23,7 +23,6 @@ import { declaredProblems } from './validate.ts';
 import { declaredVerdict } from './verdict.ts';
 import { versionsOf } from './versions.ts';
 
-type Input = ProfileInput<MysqlOptions>;
 type Seen = Observed & { readonly catalog?: Reading<Catalog> };
 type Mysql = Profile<MysqlOptions, Seen>;
 

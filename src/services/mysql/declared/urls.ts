@@ -1,5 +1,5 @@
 /** The URLs that dependent services get, and whether they work yet. Pure. */
-import type { Offer, ProfileInput } from '../../../engine/profile/profile.ts';
+import type { Offer } from '../../../engine/profile/profile.ts';
 import { originOf } from '../../../failover/lossless/origin.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { databaseFactsOf } from '../../../model/formed.ts';
@@ -11,13 +11,11 @@ import { dnsNameOf } from '../../common/replication/route53.ts';
 import { urlQuery } from '../../common/url-tls.ts';
 import { localAddress, routerAddress } from '../../router/address.ts';
 import type { Observed } from '../observed.ts';
-import type { MysqlOptions } from '../options.ts';
+import type { Input } from '../options.ts';
 import { type Catalog, storedName } from './catalog.ts';
 import { accountsOf } from './changes.ts';
 import { type User, usersOf } from './options.ts';
 import { accepts, passwordsOf } from './passwords.ts';
-
-type Input = ProfileInput<MysqlOptions>;
 
 /** An address that follows the primary: the members' router, or else the DNS name. */
 const primaryAddress = ({ options: { route53, port }, config }: Input): string | undefined =>

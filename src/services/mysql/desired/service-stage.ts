@@ -1,7 +1,6 @@
 /** Stage `<service>`: package, settings, data directory, and a server that answers on its socket. */
 
 import { dirname } from 'node:path';
-import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { FileWant, UnitWant, Want } from '../../../model/want.ts';
@@ -18,11 +17,10 @@ import { datadirWants } from '../datadir/desired/datadir.ts';
 import { foreignEntries } from '../datadir/desired/foreign.ts';
 import { orBackup } from '../datadir/desired/joining.ts';
 import { seedFrom } from '../datadir/desired/seed.ts';
-import type { Marker } from '../datadir/marker.ts';
 import { dialects } from '../dialect/index.ts';
 import { followingNote } from '../notes.ts';
-import type { DatadirState, Observed } from '../observed.ts';
-import { type MysqlOptions, packagesOf } from '../options.ts';
+import { type DatadirState, markerOf, type Observed } from '../observed.ts';
+import { type Input, packagesOf } from '../options.ts';
 import { recoveryWants } from '../rejoin/rollback.ts';
 import { validationWant } from '../settings/server-validation.ts';
 import { staleChannelWants } from '../source/stale-channel.ts';
@@ -59,8 +57,6 @@ const confinementLines = ({ confinedBy }: Pick<Observed, 'confinedBy'>, datadir:
   if (confinedBy === 'apparmor') return withoutMountNamespace;
   return confinedBy === 'selinux' && `${datadir}/`.startsWith(`${labelled}/`) ? relabelling : '';
 };
-
-type Input = ProfileInput<MysqlOptions>;
 
 const folder = (path: string): Want =>
   directoryWant(path, 0o755, 'root', 'the settings are written before the package creates this directory');
@@ -106,11 +102,6 @@ const started = (unit: UnitWant, observed: Observed): readonly Want[] => {
   if (observed.server.kind === 'known') return [unit];
   const wait = waitFor('local', `${unit.name} answers on its socket`, [unit.name], observed.server.because);
   return [unit, wait];
-};
-
-const markerOf = (observed: Observed): Marker | undefined => {
-  const marker = lastKnown(observed.datadir)?.value.marker;
-  return marker?.kind === 'ok' ? marker.value : undefined;
 };
 
 /** A member may have clients. Its package problems go to a separate stage, because its role stage depends on this one. */

@@ -2,6 +2,8 @@
 import type { Text } from '../../../model/secret.ts';
 import type { DoWant } from '../../../model/want.ts';
 
+import { write as writeFact } from '../../common/desired-steps.ts';
+
 export { command, create, effected, note } from '../../common/replication/steps.ts';
 export { evenFull, evenPaused, refuse, waitFor } from '../../common/wants.ts';
 
@@ -20,24 +22,19 @@ export const sql = (
 export const notAfter = (want: DoWant, at: number): DoWant =>
   want.step.kind === 'sql.run' ? { ...want, step: { ...want.step, notAfter: at } } : want;
 
-/** Writes a file that records a fact. A rollback of the stage must not restore an older version of it. */
-export const write = (
-  stage: string,
-  path: string,
-  owner: string,
-  content: string,
-  because: string,
-): DoWant => ({
-  kind: 'do',
-  step: {
-    id: `${stage}/file.write/${path}`,
-    kind: 'file.write',
-    path,
-    mode: 0o644,
-    owner,
-    group: owner,
-    content: [content],
-    lasting: true,
-    because,
-  },
-});
+/** Writes a file that records a fact, and that all may read. */
+export const write = (stage: string, path: string, owner: string, content: string, because: string): DoWant =>
+  writeFact(stage, path, owner, content, because, 0o644);
+
+/** The command line that runs `argv` in a unit of its own, which outlives the agent. */
+export const detached = (
+  unit: string,
+  what: string,
+  properties: readonly string[],
+  argv: readonly string[],
+) => [
+  ...['/usr/bin/systemd-run', '--collect', '--quiet', `--unit=${unit}`, `--description=hostkeel: ${what}`],
+  ...properties.map((property) => `--property=${property}`),
+  '--',
+  ...argv,
+];

@@ -1,6 +1,5 @@
 /** Keeps in the marker what the options `tuning` and `statistics` depend on, so that the settings are known without the record or a server. Pure. */
 
-import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import { originOf } from '../../../failover/lossless/origin.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { databaseFactsOf } from '../../../model/formed.ts';
@@ -10,12 +9,10 @@ import { sideStage } from '../../common/desired-stage.ts';
 import { lacksPlugins } from '../change-over.ts';
 import { encodeMarker, type Marker, names } from '../datadir/marker.ts';
 import { parseBinlogState } from '../gtid/mariadb-state.ts';
-import type { Observed, ServerState } from '../observed.ts';
-import type { MysqlOptions } from '../options.ts';
+import { markerOf, type Observed, type ServerState } from '../observed.ts';
+import type { Input } from '../options.ts';
 import { isTuned } from '../settings/tuning.ts';
 import { write } from './steps.ts';
-
-type Input = ProfileInput<MysqlOptions>;
 
 /** It only adds fields, so a reading that fails takes nothing back. An adopted server may have been tuned in its own option files. */
 export const withTuning = (marker: Marker, input: Input, { roles }: Facts, server: ServerState): Marker => {
@@ -35,15 +32,10 @@ export const withTuning = (marker: Marker, input: Input, { roles }: Facts, serve
 };
 
 /** Stage `<service>/tuning`, for what changes after the server got its role. The role's stage no longer writes the marker then. */
-export const tuningStages = (
-  input: Input,
-  facts: Facts,
-  { datadir, server }: Observed,
-): readonly DesiredStage[] => {
-  if (datadir.kind === 'unknown' || server.kind === 'unknown' || datadir.value.marker.kind !== 'ok')
-    return [];
-  const marker = datadir.value.marker.value;
-  if (!marker.decided || marker.serverId !== server.value.serverId) return [];
+export const tuningStages = (input: Input, facts: Facts, observed: Observed): readonly DesiredStage[] => {
+  const { server } = observed;
+  const marker = markerOf(observed);
+  if (server.kind === 'unknown' || !marker?.decided || marker.serverId !== server.value.serverId) return [];
   const text = encodeMarker(withTuning(marker, input, facts, server.value));
   if (text === encodeMarker(marker)) return [];
   const { service, options } = input;

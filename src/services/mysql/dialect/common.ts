@@ -1,5 +1,9 @@
 /** Settings and helpers that MariaDB and MySQL share. Pure. */
+
+import type { Row } from '../../../host/sql/port.ts';
 import type { SettingsInput } from './dialect.ts';
+import { flag, number, text, thread } from './rows.ts';
+import { readReceiverTls, readServerTls } from './tls.ts';
 
 /** Settings that every server of a cluster has, whatever its dialect. */
 export const common = (input: SettingsInput): readonly (readonly [string, string])[] => [
@@ -35,4 +39,34 @@ export const pair = <T, R>(
   const a = parse(own);
   const b = parse(other);
   return a === undefined || b === undefined ? undefined : compare(a, b);
+};
+
+/** The columns of the first question that both dialects have. */
+export const readShared = (row: Row | undefined) => ({
+  version: text(row, 'version'),
+  serverId: number(row, 'server_id'),
+  networking: !flag(row, 'skip_networking'),
+  ...readServerTls(row),
+  executed: text(row, 'executed').replaceAll(/\s/g, ''),
+  ...(row?.['max_log'] === undefined ? {} : { maxLogBytes: number(row, 'max_log') }),
+  ...(row?.['log_expiry'] === undefined ? {} : { logExpiry: number(row, 'log_expiry') }),
+  ...(text(row, 'log_base') === '' ? {} : { logBase: text(row, 'log_base') }),
+});
+
+/** The columns of the replication status that differ only in each dialect's words for the two ends. */
+export const readLink = (row: Row, source: 'Master' | 'Source', replica: 'Slave' | 'Replica') => {
+  const lag = text(row, `Seconds_Behind_${source}`);
+  return {
+    host: text(row, `${source}_Host`),
+    port: number(row, `${source}_Port`),
+    user: text(row, `${source}_User`),
+    io: thread(text(row, `${replica}_IO_Running`)),
+    sql: thread(text(row, `${replica}_SQL_Running`)),
+    ...(lag === '' ? {} : { lagSeconds: Number(lag) }),
+    ...(number(row, 'SQL_Delay') > 0 ? { delaySeconds: number(row, 'SQL_Delay') } : {}),
+    error: text(row, 'Last_IO_Error') || text(row, 'Last_SQL_Error'),
+    ...readReceiverTls(source, row),
+    applierError: text(row, 'Last_SQL_Error'),
+    ...(text(row, 'Last_SQL_Errno') === '1114' && { tableFull: true as const }),
+  };
 };

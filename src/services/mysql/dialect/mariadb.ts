@@ -7,21 +7,12 @@ import { encodeSecret, encodeText, type Text } from '../../../model/secret.ts';
 import { beyond, countBehind, nameBeyond, parseBinlogState } from '../gtid/mariadb-state.ts';
 import type { RelayPosition, ReplicationState, SourceLogs } from '../observed.ts';
 import { leadVariable } from '../source/statements.ts';
-import { common, pair } from './common.ts';
+import { common, pair, readLink, readShared } from './common.ts';
 import type { AccountPurpose, Dialect, ServerBase, SettingsInput } from './dialect.ts';
 import { fencingSql } from './fencing.ts';
 import { mariadbReceived, mariadbRelay } from './received.ts';
-import {
-  column,
-  flag,
-  isRelayUnopened,
-  nonSystemAccounts,
-  number,
-  reportsReadOnly,
-  text,
-  thread,
-} from './rows.ts';
-import { readReceiverTls, readServerTls, tlsColumns, tlsOptions } from './tls.ts';
+import { column, flag, isRelayUnopened, nonSystemAccounts, number, reportsReadOnly, text } from './rows.ts';
+import { tlsColumns, tlsOptions } from './tls.ts';
 
 const settings = (input: SettingsInput): readonly (readonly [string, string])[] => [
   ...common(input),
@@ -68,20 +59,13 @@ const bypassing = (rows: readonly Row[] = [], version: string): readonly Row[] =
 
 const readServer = (answers: readonly (readonly Row[])[]): ServerBase => {
   const row = answers[0]?.[0];
-  const executed = text(row, 'executed').replaceAll(/\s/g, '');
+  const shared = readShared(row);
   return {
-    version: text(row, 'version'),
-    serverId: number(row, 'server_id'),
+    ...shared,
     readOnly: reportsReadOnly(row, 'read_only'),
-    networking: !flag(row, 'skip_networking'),
-    ...readServerTls(row),
-    executed,
-    blank: executed === '' && text(row, 'slave_pos') === '',
+    blank: shared.executed === '' && text(row, 'slave_pos') === '',
     semiSyncSource: flag(row, 'semi_sync'),
     persisted: [],
-    ...(row?.['max_log'] === undefined ? {} : { maxLogBytes: number(row, 'max_log') }),
-    ...(row?.['log_expiry'] === undefined ? {} : { logExpiry: number(row, 'log_expiry') }),
-    ...(text(row, 'log_base') === '' ? {} : { logBase: text(row, 'log_base') }),
     bypass: nonSystemAccounts(column(bypassing(answers[1], text(row, 'version')), 'grantee')),
     uptimeSeconds: number(row, 'uptime'),
   };
@@ -109,19 +93,8 @@ const readReplication: Dialect['readReplication'] = (rows, answers) => {
   const row = rows[0];
   if (row === undefined) return undefined;
   const relay = mariadbRelay(row);
-  const lag = text(row, 'Seconds_Behind_Master');
   return {
-    host: text(row, 'Master_Host'),
-    port: number(row, 'Master_Port'),
-    user: text(row, 'Master_User'),
-    io: thread(text(row, 'Slave_IO_Running')),
-    sql: thread(text(row, 'Slave_SQL_Running')),
-    ...(lag === '' ? {} : { lagSeconds: Number(lag) }),
-    ...(number(row, 'SQL_Delay') > 0 ? { delaySeconds: number(row, 'SQL_Delay') } : {}),
-    error: text(row, 'Last_IO_Error') || text(row, 'Last_SQL_Error'),
-    ...readReceiverTls('Master', row),
-    applierError: text(row, 'Last_SQL_Error'),
-    ...(text(row, 'Last_SQL_Errno') === '1114' && { tableFull: true as const }),
+    ...readLink(row, 'Master', 'Slave'),
     received: mariadbReceived(row, answers[0]?.[0]),
     retrieved: text(row, 'Gtid_IO_Pos').replaceAll(/\s/g, ''),
     persistent: number(row, 'Connect_Retry') <= 1,

@@ -7,12 +7,12 @@ import { encodeSecret, encodeText, type Text } from '../../../model/secret.ts';
 import { sandbox } from '../../common/sandbox.ts';
 import type { ReplicationState, SourceLogs } from '../observed.ts';
 import { leadVariable } from '../source/statements.ts';
-import { common, pair } from './common.ts';
-import type { AccountPurpose, Dialect, ServerBase, SettingsInput, Source } from './dialect.ts';
+import { common, pair, readLink, readShared } from './common.ts';
+import type { AccountPurpose, Dialect, ServerBase, SettingsInput } from './dialect.ts';
 import { fencingSql } from './fencing.ts';
 import { mysqlReceived } from './received.ts';
-import { column, flag, isRelayUnopened, nonSystemAccounts, number, text, thread } from './rows.ts';
-import { readReceiverTls, readServerTls, tlsColumns, tlsOptions } from './tls.ts';
+import { column, flag, isRelayUnopened, nonSystemAccounts, number, text } from './rows.ts';
+import { tlsColumns, tlsOptions } from './tls.ts';
 
 /**
  * A complete unit in /etc, because MySQL's package has none, or one that would start on any data. It restarts a crashed
@@ -86,7 +86,7 @@ const settings = (input: SettingsInput): readonly (readonly [string, string])[] 
 
 const questions: readonly Text[] = [
   [
-    'SELECT @@version AS version, @@global.server_uuid AS server_uuid, @@global.server_id AS server_id,',
+    'SELECT @@version AS version, @@global.server_id AS server_id,',
     ' @@global.read_only AS read_only, @@global.super_read_only AS super_read_only,',
     ' @@global.skip_networking AS skip_networking, @@global.gtid_executed AS executed,',
     ' @@global.binlog_expire_logs_seconds AS log_expiry, @@global.log_bin_basename AS log_base,',
@@ -109,24 +109,16 @@ const questions: readonly Text[] = [
 
 const readServer = (answers: readonly (readonly Row[])[]): ServerBase => {
   const row = answers[0]?.[0];
-  const executed = text(row, 'executed').replaceAll(/\s/g, '');
+  const shared = readShared(row);
   return {
-    version: text(row, 'version'),
-    serverUuid: text(row, 'server_uuid'),
-    serverId: number(row, 'server_id'),
+    ...shared,
     readOnly: flag(row, 'read_only'),
     superReadOnly: flag(row, 'super_read_only'),
-    networking: !flag(row, 'skip_networking'),
-    ...readServerTls(row),
-    executed,
-    blank: executed === '',
+    blank: shared.executed === '',
     clones: flag(row, 'clones'),
     semiSyncSource: flag(answers[3]?.[0], 'value'),
     ...(answers[3]?.[0] === undefined ? { lacksSemiSync: true as const } : {}),
     persisted: column(answers[2], 'name'),
-    ...(row?.['max_log'] === undefined ? {} : { maxLogBytes: number(row, 'max_log') }),
-    ...(row?.['log_expiry'] === undefined ? {} : { logExpiry: number(row, 'log_expiry') }),
-    ...(text(row, 'log_base') === '' ? {} : { logBase: text(row, 'log_base') }),
     bypass: nonSystemAccounts(
       column(answers[1], 'GRANTEE').concat(column(answers[1], 'grantee')).filter(Boolean),
     ),
@@ -148,19 +140,8 @@ const isRelayDamaged = (row: Row): boolean => {
 const readReplication: Dialect['readReplication'] = (rows) => {
   const row = rows[0];
   if (row === undefined) return undefined;
-  const lag = text(row, 'Seconds_Behind_Source');
   return {
-    host: text(row, 'Source_Host'),
-    port: number(row, 'Source_Port'),
-    user: text(row, 'Source_User'),
-    io: thread(text(row, 'Replica_IO_Running')),
-    sql: thread(text(row, 'Replica_SQL_Running')),
-    ...(lag === '' ? {} : { lagSeconds: Number(lag) }),
-    ...(number(row, 'SQL_Delay') > 0 ? { delaySeconds: number(row, 'SQL_Delay') } : {}),
-    error: text(row, 'Last_IO_Error') || text(row, 'Last_SQL_Error'),
-    ...readReceiverTls('Source', row),
-    applierError: text(row, 'Last_SQL_Error'),
-    ...(text(row, 'Last_SQL_Errno') === '1114' && { tableFull: true as const }),
+    ...readLink(row, 'Source', 'Replica'),
     received: mysqlReceived(row),
     retrieved: text(row, 'Retrieved_Gtid_Set').replaceAll(/\s/g, ''),
     ...(isRelayDamaged(row) ? { relayDamaged: true as const } : {}),
@@ -180,7 +161,7 @@ const applyReceived = ({ io, sql }: ReplicationState): readonly Text[] => [
   ...(sql === 'stopped' ? [['START REPLICA SQL_THREAD']] : []),
 ];
 
-const replicateFrom = ({ address, port, credential, tls }: Source): readonly Text[] => [
+const replicateFrom: Dialect['replicateFrom'] = ({ address, port, credential, tls }) => [
   [
     `CHANGE REPLICATION SOURCE TO SOURCE_HOST='${encodeText(address, 'sql')}', SOURCE_PORT=${port}, `,
     `SOURCE_USER='${encodeText(credential.username, 'sql')}', SOURCE_PASSWORD='`,

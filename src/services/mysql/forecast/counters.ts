@@ -6,11 +6,10 @@ import type { Row, Sql } from '../../../host/sql/port.ts';
 import type { CallContext } from '../../../model/call.ts';
 import type { KeyedCounter, Slice } from '../../common/forecast/survey.ts';
 import { qualified } from '../contents/names.ts';
-import { flag, number, text } from '../dialect/rows.ts';
+import { askerOf, flag, number, text } from '../dialect/rows.ts';
 import type { DialectName } from '../observed.ts';
 import { autoIncrementOf, type Column, sequenceOf, type Table } from './counter-end.ts';
 import { readForeignKeys } from './foreign-keys.ts';
-import { askerOf } from './observe.ts';
 
 /**
  * MySQL would answer from statistics that are up to a day old. MariaDB would turn a long list of names into a join, and open every table

@@ -7,19 +7,9 @@ import { processlist, processlistByAddress } from '../../../model/processlist.ts
 import { meansWritable } from '../../../model/read-only.ts';
 import { recover, xidOf } from '../../../model/xa.ts';
 import { type Limits, mostNamed } from '../../common/forecast/limits.ts';
-import { column, number, text } from '../dialect/rows.ts';
+import { type Ask, askerOf, column, number, text } from '../dialect/rows.ts';
 import type { DialectName } from '../observed.ts';
-import type { Ask } from '../per-server.ts';
 import type { OpenTransaction, Outlook } from './outlook.ts';
-
-export const askerOf =
-  (sql: Sql, socket: string, ctx: CallContext): Ask =>
-  (statements) =>
-    sql.query(
-      { socket },
-      statements.map((statement) => [statement]),
-      ctx,
-    );
 
 /** InnoDB shows when a transaction began in the system's time zone. */
 const session = "SET SESSION sql_mode = '', time_zone = 'SYSTEM'";

@@ -1,12 +1,13 @@
 /** Reads the variables, filters and replicas on which the premises of a MariaDB or MySQL server depend. */
+
 import type { Row, Sql } from '../../../host/sql/port.ts';
 import { isAtLeast } from '../../../lib/version.ts';
 import type { CallContext } from '../../../model/call.ts';
 import { processlistByAddress } from '../../../model/processlist.ts';
 import { describeText } from '../../../model/secret.ts';
+import { perServer } from '../../common/per-server.ts';
 import type { Dialect } from '../dialect/dialect.ts';
 import { number, text } from '../dialect/rows.ts';
-import { perServer } from '../per-server.ts';
 import { isLink } from '../source/observe.ts';
 import type { Senders } from './acknowledgers.ts';
 import { type Variables, watchedVariables } from './variables.ts';

@@ -1,18 +1,18 @@
 /** Asks a new primary how far back its binary logs reach, for a delayed replica that has yet to turn to it. */
 import { highestClaim } from '../../../cluster/record/epochs.ts';
 import { addressOf } from '../../../cluster/voters/listed.ts';
-import type { BaseFacts, ProfileInput, ServicePorts } from '../../../engine/profile/profile.ts';
+import type { BaseFacts, ServicePorts } from '../../../engine/profile/profile.ts';
 import type { CallContext } from '../../../model/call.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { attempt } from '../../common/observe.ts';
 import { delayOf } from '../../common/replication/delay.ts';
 import { observeReach } from '../datadir/copies.ts';
 import type { Observed } from '../observed.ts';
-import type { MysqlOptions } from '../options.ts';
+import type { Input } from '../options.ts';
 import type { Seen } from '../replication/durability.ts';
 
 export const observeTurn = async (
-  input: ProfileInput<MysqlOptions>,
+  input: Input,
   base: BaseFacts,
   ports: Pick<ServicePorts, 'sql'>,
   { dialect, server }: Omit<Seen, 'marker'>,

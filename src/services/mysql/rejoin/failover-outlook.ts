@@ -4,13 +4,13 @@ import { quorumOf } from '../../../cluster/members/digest.ts';
 import { clusterPause } from '../../../cluster/pause.ts';
 import { highestClaim, lastActivated } from '../../../cluster/record/epochs.ts';
 import { newestVoters } from '../../../cluster/voters/listed.ts';
-import type { BaseFacts, ProfileInput } from '../../../engine/profile/profile.ts';
+import type { BaseFacts } from '../../../engine/profile/profile.ts';
 import { serverReport } from '../../../failover/role/server-report.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { type PeerStatus, peerStatus } from '../../../model/peer.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { ClaimEntry } from '../../../model/roles.ts';
-import type { MysqlOptions } from '../options.ts';
+import type { Input } from '../options.ts';
 
 const votersOf = ({ roles }: BaseFacts) => {
   const record = lastKnown(roles)?.value;
@@ -48,7 +48,7 @@ export const failoverProgress = (service: string, facts: BaseFacts): string => {
 
 /** Whether another host has claimed a later epoch, or the others are about to elect one that can commit without this server. */
 export const expectsSuccessor = (
-  { service, options }: Pick<ProfileInput<MysqlOptions>, 'service' | 'options'>,
+  { service, options }: Pick<Input, 'service' | 'options'>,
   facts: Facts,
   held: ClaimEntry,
   top: ClaimEntry,

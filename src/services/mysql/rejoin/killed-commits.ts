@@ -2,8 +2,8 @@
 
 import type { Sql } from '../../../host/sql/port.ts';
 import { lastReadings } from '../../../model/last-reading.ts';
+import { perServer } from '../../common/per-server.ts';
 import type { KilledCommits, ServerState } from '../observed.ts';
-import { perServer } from '../per-server.ts';
 
 interface Watched {
   /** The last start of the server that took writes. */

@@ -1,4 +1,5 @@
 /** Reads the newest binary log of a former primary that has crashed and has not started again. I/O, reading only. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isInUse, TailScan } from '../../../binlog/tail.ts';
 import type { BaseFacts, ServicePorts } from '../../../engine/profile/profile.ts';
@@ -6,10 +7,10 @@ import type { Files } from '../../../host/files/port.ts';
 import { messageOf } from '../../../lib/message.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { UnitState } from '../../../model/units.ts';
+import { perServer } from '../../common/per-server.ts';
 import { isUnattached } from '../../common/replication/notes.ts';
 import type { Crash, Observed } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
-import { perServer } from '../per-server.ts';
 import { changedAfter, readAriaLog } from './aria-log.ts';
 import { failoverProgress, isCutOff } from './failover-outlook.ts';
 import { restartHoldFile } from './restart-script.ts';

@@ -7,7 +7,6 @@ import { nameOfVoter } from '../../../cluster/members/digest.ts';
 import { clusterPause } from '../../../cluster/pause.ts';
 import { activationOf, highestClaim } from '../../../cluster/record/epochs.ts';
 import { isProved } from '../../../cluster/record/handovers.ts';
-import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import { serverReport } from '../../../failover/role/server-report.ts';
 import { executedForRepair, peerOf } from '../../../failover/role/voters.ts';
 import type { Facts } from '../../../model/facts.ts';
@@ -25,17 +24,14 @@ import type { RebuildContext } from '../datadir/rebuild-context.ts';
 import { rebuildProgress } from '../datadir/rebuild-progress.ts';
 import { dialects } from '../dialect/index.ts';
 import { rebuildNote, savedNote } from '../notes.ts';
-import type { Observed } from '../observed.ts';
-import type { MysqlOptions } from '../options.ts';
+import { markerOf, type Observed } from '../observed.ts';
+import type { Input } from '../options.ts';
 import { type RoleContext, roleContextOf } from '../replication/desired/context.ts';
 import { awaitsReplica } from '../replication/desired/primary.ts';
-import { markerOf } from '../replication/desired/role-input.ts';
 import { isRollingBack } from './crash.ts';
 import { type Returned, returnedOf, successionOfData, successionOfSource } from './returned.ts';
 import { standInOf } from './stand-in.ts';
 import { saveEffect } from './unacknowledged.ts';
-
-type Input = ProfileInput<MysqlOptions>;
 
 export const savedFile = ({ input, facts, present }: RoleContext): string | undefined => {
   const { server, executed = '', file } = savedNote(input.service).read(facts.state);

@@ -1,6 +1,5 @@
 /** The wants that let a crashed primary rejoin with the data that it has (the rejoin rule in docs/internals/protocol.md). Pure. */
 
-import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { pauseInForce } from '../../../model/state.ts';
 import type { DesiredStage, DoWant, Want } from '../../../model/want.ts';
@@ -12,14 +11,12 @@ import { dialects } from '../dialect/index.ts';
 import { selectErrant } from '../gtid/select.ts';
 import { rollbackNote, savedNote } from '../notes.ts';
 import type { DialectName, Observed } from '../observed.ts';
-import type { MysqlOptions } from '../options.ts';
+import type { Input } from '../options.ts';
 import { identityWants } from '../replication/desired/server-id.ts';
 import { type CrashDecision, decideCrash, type Tail } from './crash.ts';
 import { findingNote } from './finding.ts';
 import { recoveryFile, recoveryVariable, restartHoldFile } from './restart-script.ts';
 import { savedPath, saveEffect, saveWant } from './unacknowledged.ts';
-
-type Input = ProfileInput<MysqlOptions>;
 
 /**
  * The data gets a new identity, as a copy would. With the old one, MySQL would use the GTIDs again that it has rolled back, and

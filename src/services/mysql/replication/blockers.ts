@@ -11,18 +11,13 @@ import type { CallContext } from '../../../model/call.ts';
 import { withTransactions } from '../../../model/open-transactions.ts';
 import { processlist } from '../../../model/processlist.ts';
 import { lastKnown } from '../../../model/reading.ts';
-import type { Text } from '../../../model/secret.ts';
 import { pauseInForce } from '../../../model/state.ts';
 import { caughtUpSeconds, stallSeconds } from '../../../model/switchover.ts';
 import { quoteName } from '../contents/names.ts';
-import { number, text } from '../dialect/rows.ts';
+import { type Ask, askerOf, number, text } from '../dialect/rows.ts';
 import type { Blockers, Blocking, DialectName, ReplicationState } from '../observed.ts';
 
 type Found = Omit<Blockers, 'inquiry'>;
-type Ask = (
-  statements: readonly string[],
-  harmless?: readonly number[],
-) => Promise<readonly (readonly Row[])[]>;
 
 const clients = `FROM ${processlist} WHERE id <> CONNECTION_ID()
   AND user NOT IN ('system user', 'event_scheduler', 'unauthenticated user')`;
@@ -174,16 +169,6 @@ const stalledSetters = async (ask: Ask): Promise<Found> => {
   }
 };
 
-const askerOf =
-  ({ sql }: Pick<ServicePorts, 'sql'>, { socket }: Server, ctx: CallContext): Ask =>
-  (statements, harmless) =>
-    sql.query(
-      { socket },
-      statements.map((statement): Text => [statement]),
-      ctx,
-      harmless,
-    );
-
 /**
  * The clients that block the applier. Undefined while the server receives from the recorded primary: a reader's lock then
  * costs only lag.
@@ -200,7 +185,7 @@ export const observeApplierBlockers = async (
   const source = peers.find(({ address }) => address === replication.host)?.instance;
   const isFromPrimary = source === (record && highestClaim(record)?.holder.instance);
   if (replication.io !== 'stopped' && isFromPrimary) return undefined;
-  const blocking = await applierBlockers(askerOf(ports, server, ctx), server).catch(() => nothing);
+  const blocking = await applierBlockers(askerOf(ports.sql, server.socket, ctx), server).catch(() => nothing);
   return blocking.connections.length === 0 ? undefined : blocking;
 };
 
@@ -223,7 +208,7 @@ export const observeBlockers = async (
     return { inquiry, ...nothing, ...(closing && { closing }) };
   }
   const find = inquiry.begun ? stalledSetters : inquiry.from === self ? primaryBlockers : successorBlockers;
-  return find(askerOf(ports, server, ctx), server).then(
+  return find(askerOf(ports.sql, server.socket, ctx), server).then(
     (found) => ({ inquiry, ...found }),
     () => undefined,
   );

@@ -1,12 +1,11 @@
 /** Where this host's server writes, and which rows of its process list are commits that wait. Pure. */
 
-import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { ServerDisk, WaitingCommit } from '../../../model/server-disk.ts';
 import { dialects } from '../dialect/index.ts';
 import type { Observed } from '../observed.ts';
-import type { MysqlOptions } from '../options.ts';
+import type { Input } from '../options.ts';
 import { isBeforeLossless } from './failover-option.ts';
 
 const inCommit = /^(commit|query end|writing to binlog|waiting for handler commit)/i;
@@ -25,7 +24,7 @@ const waitOf = (state: string, statement: string): WaitingCommit['waitsFor'] | u
 };
 
 export const serverDisk = (
-  { options, config }: ProfileInput<MysqlOptions>,
+  { options, config }: Input,
   { roles }: Facts,
   { dialect }: Observed,
 ): ServerDisk => ({

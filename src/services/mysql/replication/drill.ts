@@ -1,24 +1,19 @@
 /** The server settings that `agent drill` and `agent status` need to foresee a failover. Pure. */
 
-import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import type { DrillSettings } from '../../../model/drill.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { tagsOf } from '../../common/replication/follow-up-options.ts';
 import { dialects } from '../dialect/index.ts';
 import type { DialectName, Observed } from '../observed.ts';
-import type { MysqlOptions } from '../options.ts';
+import type { Input, MysqlOptions } from '../options.ts';
 import { isByAgents } from './failover-option.ts';
 
 /** The client's own default socket differs between distributions. */
 const clientOf = (dialect: DialectName, { socket }: MysqlOptions): string =>
   `${dialect} -S ${/^[\w/.-]+$/.test(socket) ? socket : `'${socket.replaceAll("'", "'\\''")}'`} -e`;
 
-export const drill = (
-  input: ProfileInput<MysqlOptions>,
-  { roles }: Facts,
-  { dialect }: Observed,
-): DrillSettings => ({
+export const drill = (input: Input, { roles }: Facts, { dialect }: Observed): DrillSettings => ({
   fencing: input.options.fencing,
   ...(input.options.durability && { durability: input.options.durability }),
   ...(isByAgents(input, lastKnown(roles)?.value) ? { byAgents: true } : {}),

@@ -2,7 +2,7 @@
 
 import { lastActivated } from '../../../cluster/record/epochs.ts';
 import { addressOf } from '../../../cluster/voters/listed.ts';
-import type { BaseFacts, ProfileInput } from '../../../engine/profile/profile.ts';
+import type { BaseFacts } from '../../../engine/profile/profile.ts';
 import { type Durability, wantedDurability } from '../../../failover/lossless/origin.ts';
 import type { DurabilityReport } from '../../../failover/lossless/report.ts';
 import { type Notes, testimonyOf, unionOf } from '../../../failover/lossless/testimony.ts';
@@ -17,7 +17,7 @@ import type { Marker } from '../datadir/marker.ts';
 import type { Dialect } from '../dialect/dialect.ts';
 import { drainNote, fencedNote } from '../notes.ts';
 import type { ServerState } from '../observed.ts';
-import type { MysqlOptions } from '../options.ts';
+import type { Input, MysqlOptions } from '../options.ts';
 import { serverIdsOf } from './errant.ts';
 
 export const gtidsOf = ({ errant, nameErrant }: Dialect): Gtids => ({
@@ -106,7 +106,7 @@ const testimony = (service: string, facts: BaseFacts, { dialect, marker, server 
 };
 
 export const reportOf = (
-  { service, options }: Pick<ProfileInput<MysqlOptions>, 'service' | 'options'>,
+  { service, options }: Pick<Input, 'service' | 'options'>,
   facts: BaseFacts,
   seen: Seen,
 ): DurabilityReport => {

@@ -1,7 +1,6 @@
 /** What this host's server adds to the agents' election (the election rule in docs/internals/protocol.md). Pure. */
 
 import { highestClaim } from '../../../cluster/record/epochs.ts';
-import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import { serverReport } from '../../../failover/role/server-report.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
@@ -11,11 +10,9 @@ import { openingNote } from '../../common/replication/notes.ts';
 import { declinedOrder } from '../../common/replication/switchover.ts';
 import { dialects } from '../dialect/index.ts';
 import type { Observed } from '../observed.ts';
-import type { MysqlOptions } from '../options.ts';
+import type { Input } from '../options.ts';
 import { gtidsOf } from './durability.ts';
 import { electsOf } from './failover-option.ts';
-
-type Input = ProfileInput<MysqlOptions>;
 
 export const declinedBy = (
   { service }: Input,

@@ -1,10 +1,11 @@
 /** Reads the server's plugins, time zones and variables. INSTALL PLUGIN and SET GLOBAL do not replicate. */
+
 import type { Sql } from '../../../host/sql/port.ts';
 import { Refreshed } from '../../../lib/refreshed.ts';
 import { limitVariables, meaningVariables } from '../../../model/mysql-variables.ts';
+import { perServer } from '../../common/per-server.ts';
 import type { Equipment } from '../../common/replication/equipment.ts';
 import { column, number, text } from '../dialect/rows.ts';
-import { perServer } from '../per-server.ts';
 
 /** The scheduler runs only on the primary. Two variables have other names in a server than in an option file. */
 const compared = [

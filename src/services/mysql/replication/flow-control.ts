@@ -1,13 +1,12 @@
 /** A replica's backlog in transactions, and the wait for a group commit by which a primary slows its writers. Pure. */
 
-import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { CommitDelay, FlowControl } from '../../../model/flow-control.ts';
 import { limitSecondsOf } from '../../common/replication/backlog-option.ts';
 import { dialects } from '../dialect/index.ts';
 import { number, text } from '../dialect/rows.ts';
 import type { DialectName, Observed } from '../observed.ts';
-import type { MysqlOptions } from '../options.ts';
+import type { Input } from '../options.ts';
 
 const defaultSeconds = 10;
 /** A fence waits for the commits under way, which may be two groups, and gives up on that after 0.9 s. */
@@ -46,11 +45,7 @@ const delayOf = (dialect: DialectName): CommitDelay => {
   };
 };
 
-export const flowControl = (
-  { options }: ProfileInput<MysqlOptions>,
-  _facts: Facts,
-  { dialect }: Observed,
-): FlowControl => {
+export const flowControl = ({ options }: Input, _facts: Facts, { dialect }: Observed): FlowControl => {
   const { replicationQuery, readReplication, behind } = dialects[dialect];
   const isDefault = options.max_backlog === undefined;
   return {

@@ -1,19 +1,19 @@
 /** Tells the lease guard how to fence and probe this host's server. */
 
-import type { GuardOperations, ProfileInput } from '../../../engine/profile/profile.ts';
+import type { GuardOperations } from '../../../engine/profile/profile.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { GuardedView } from '../../../model/lease.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { guardedOf } from '../../common/replication/guarded.ts';
 import { findUnconfigured, settle } from '../existing-server.ts';
 import type { Observed } from '../observed.ts';
-import type { MysqlOptions } from '../options.ts';
+import type { Input, MysqlOptions } from '../options.ts';
 import { dialectOf } from '../source/dialect.ts';
 import { serverViewOf } from './desired/role-input.ts';
 import { writeProbe } from './probe.ts';
 
 const view = (
-  { service, options }: ProfileInput<MysqlOptions>,
+  { service, options }: Input,
   facts: Facts,
   observed: Observed,
   opened?: number,

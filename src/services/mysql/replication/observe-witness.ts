@@ -1,7 +1,7 @@
 /** Asks the primary what a replica must have received to become a witness (the successor rule in docs/internals/protocol.md). */
 
 import { activationOf, highestClaim } from '../../../cluster/record/epochs.ts';
-import type { BaseFacts, ProfileInput, ServicePorts } from '../../../engine/profile/profile.ts';
+import type { BaseFacts, ServicePorts } from '../../../engine/profile/profile.ts';
 import { isCurrent } from '../../../failover/lossless/testimony.ts';
 import { lastRemoval } from '../../../failover/lossless/witnesses.ts';
 import type { CallContext } from '../../../model/call.ts';
@@ -10,7 +10,7 @@ import { attempt } from '../../common/observe.ts';
 import { otherPrimary } from '../datadir/copies.ts';
 import { text } from '../dialect/rows.ts';
 import type { Observed } from '../observed.ts';
-import type { MysqlOptions } from '../options.ts';
+import type { Input } from '../options.ts';
 import { notesOf, ofOthers, type Seen } from './durability.ts';
 
 /** MariaDB's last GTID of each domain stands for all before it. A copy's state may lack the entries of earlier primaries. */
@@ -21,7 +21,7 @@ const position = { mariadb: 'gtid_binlog_pos', mysql: 'gtid_executed' } as const
  * then dropped. Never throws.
  */
 export const observeWitness = async (
-  { service, options }: ProfileInput<MysqlOptions>,
+  { service, options }: Input,
   base: BaseFacts,
   { sql }: Pick<ServicePorts, 'sql'>,
   { dialect, marker, server }: Seen,

@@ -1,13 +1,13 @@
 /** Decides whether this server is passive: it replicates, but acknowledges only as a stand-in and is promoted only by an operator. Pure. */
 import { isReader } from '../../../cluster/readers.ts';
-import type { BaseFacts, ProfileInput } from '../../../engine/profile/profile.ts';
+import type { BaseFacts } from '../../../engine/profile/profile.ts';
 import { whyOutdated } from '../../../failover/upgrade/order.ts';
 import type { ServerState } from '../observed.ts';
-import type { MysqlOptions } from '../options.ts';
+import type { Input } from '../options.ts';
 
 /** The reason, for people; undefined if it is not passive. A passive voter keeps its vote, and remains a witness. */
 export const whyPassive = (
-  { config, service }: ProfileInput<MysqlOptions>,
+  { config, service }: Input,
   facts: BaseFacts,
   server: ServerState | undefined,
 ): string | undefined =>

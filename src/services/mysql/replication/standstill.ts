@@ -9,10 +9,10 @@ import type { CallContext } from '../../../model/call.ts';
 import { withTransactions } from '../../../model/open-transactions.ts';
 import { processlist } from '../../../model/processlist.ts';
 import { maxLagSeconds } from '../../../model/verdict.ts';
+import { perServer } from '../../common/per-server.ts';
 import type { Dialect } from '../dialect/dialect.ts';
 import { number, text } from '../dialect/rows.ts';
 import type { ServerState } from '../observed.ts';
-import { perServer } from '../per-server.ts';
 
 /** A shorter wait is only lag, ms. */
 export const standstillMs = 30_000;

@@ -1,7 +1,7 @@
 /** The check `durability`: whether the primary commits as its epoch promises, and whether commits wait. Pure. */
 
 import { clusterStatuses, highestClaim } from '../../../cluster/record/epochs.ts';
-import type { BaseFacts, ProfileInput } from '../../../engine/profile/profile.ts';
+import type { BaseFacts } from '../../../engine/profile/profile.ts';
 import { acknowledgersOf, type Reports } from '../../../failover/drill/acknowledgers.ts';
 import { reasonsOf } from '../../../failover/drill/lossless.ts';
 import { lastKnown } from '../../../model/reading.ts';
@@ -9,11 +9,9 @@ import { type CheckVerdict, defineCheck } from '../../common/check-verdict.ts';
 import { cancelledWarning } from '../../common/replication/cancelled-commits.ts';
 import type { RecordedRole } from '../../common/replication/recorded-role.ts';
 import type { Observed, SemiSyncState, ServerState } from '../observed.ts';
-import type { MysqlOptions } from '../options.ts';
+import type { Input } from '../options.ts';
 import { clientsKillCommits } from './desired/lost-ack.ts';
 import { isStalled } from './durability.ts';
-
-type Input = ProfileInput<MysqlOptions>;
 
 const expecting = (expected: string) =>
   defineCheck('durability', 'write', expected, 'that a failover would find its witnesses: see agent status');

@@ -5,8 +5,8 @@
 
 import type { Sql } from '../../../host/sql/port.ts';
 import type { Instant } from '../../../model/time.ts';
+import { perServer } from '../../common/per-server.ts';
 import type { Dialect } from '../dialect/dialect.ts';
-import { perServer } from '../per-server.ts';
 
 /** A longer gap between readings restarts the watch, in ms. It covers several agent cycles, or a restart of the server. */
 const gapMs = 300_000;

@@ -1,5 +1,4 @@
 /** The optional stages of a standby: its primary stays read-only and replicates from the source. Pure. */
-import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import { originOf } from '../../../failover/lossless/origin.ts';
 import { decideRole } from '../../../failover/role/decide.ts';
 import { serverReport } from '../../../failover/role/server-report.ts';
@@ -21,7 +20,7 @@ import { hadPrimary } from '../datadir/desired/adoption.ts';
 import { evenPaused, notAfter, note, sql, waitFor } from '../desired/steps.ts';
 import { acknowledge } from '../dialect/semi-sync.ts';
 import type { Observed, ReplicationState } from '../observed.ts';
-import type { MysqlOptions } from '../options.ts';
+import type { Input } from '../options.ts';
 import { originStatements } from '../replication/desired/accounts.ts';
 import { type RoleContext, roleContextOf } from '../replication/desired/context.ts';
 import { holders } from '../replication/desired/lost-ack.ts';
@@ -208,11 +207,7 @@ const noOrchestrator: Want = {
   because: 'the agents elect the primary while the option source is set',
 };
 
-export const sourceStages = (
-  input: ProfileInput<MysqlOptions>,
-  facts: Facts,
-  observed: Observed,
-): readonly DesiredStage[] => {
+export const sourceStages = (input: Input, facts: Facts, observed: Observed): readonly DesiredStage[] => {
   const { service, options } = input;
   const stageOf = (part: string, wantsOf: (stage: string) => readonly Want[]): readonly DesiredStage[] => {
     const name = `${service}/${part}`;

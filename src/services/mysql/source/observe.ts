@@ -1,4 +1,5 @@
 /** Reads whether this host's server is a standby's, and asks the source. */
+
 import type { BaseFacts, ServicePorts } from '../../../engine/profile/profile.ts';
 import type { Row, Sql, SqlEndpoint } from '../../../host/sql/port.ts';
 import { messageOf } from '../../../lib/message.ts';
@@ -7,6 +8,7 @@ import { OperatorError, ProviderError, UnverifiedServer } from '../../../model/e
 import { lastKnown } from '../../../model/reading.ts';
 import { sourceKey } from '../../../model/source.ts';
 import type { Seen } from '../../../tls/sources.ts';
+import { perServer } from '../../common/per-server.ts';
 import { sourceAuthorities } from '../../common/source-authority.ts';
 import { unverifiedRemedy } from '../../common/source-option.ts';
 import { tlsSettingsOf } from '../../common/tls-option.ts';
@@ -14,7 +16,6 @@ import type { Dialect } from '../dialect/dialect.ts';
 import { flag, number, reportsWritable, text } from '../dialect/rows.ts';
 import type { DialectName, Observed, ServerState } from '../observed.ts';
 import type { MysqlOptions } from '../options.ts';
-import { perServer } from '../per-server.ts';
 import type { ObservedSource, SourceServer, SourceSurvey } from './observed.ts';
 import type { SourceOptions } from './options.ts';
 import {

@@ -1,15 +1,14 @@
 /** Removes the files of a standby's channel to its source while MariaDB is down. Pure. */
-import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Want } from '../../../model/want.ts';
 import { command } from '../desired/steps.ts';
 import type { Observed } from '../observed.ts';
-import type { MysqlOptions } from '../options.ts';
+import type { Input } from '../options.ts';
 import { channel } from './statements.ts';
 
 /** A power loss can empty them, and the server then refuses to start. Each activation sets the channel up anew anyway. */
 export const staleChannelWants = (
-  { service, options }: ProfileInput<MysqlOptions>,
+  { service, options }: Input,
   { dialect, unit, server, datadir }: Observed,
 ): readonly Want[] => {
   const isDown = unit.kind === 'known' && ['inactive', 'failed'].includes(unit.value.active);

@@ -1,5 +1,4 @@
 /** The wants that write a member's TLS files, and have the running server take them up. Pure. */
-import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { field } from '../../../model/fields.ts';
 import { declareNote } from '../../../model/note.ts';
@@ -11,13 +10,11 @@ import { directoryWant, rootFile } from '../../common/wants.ts';
 import { note, refuse, sql, waitFor } from '../desired/steps.ts';
 import { reloadTls } from '../dialect/tls.ts';
 import type { Observed } from '../observed.ts';
-import type { MysqlOptions } from '../options.ts';
+import type { Input } from '../options.ts';
 import type { TlsPlan } from './decide.ts';
 import { requireVariable } from './mode.ts';
 import { tlsPaths } from './paths.ts';
 import { loadedFrom, loadedNote, type TlsState, tlsStateOf } from './state.ts';
-
-type Input = ProfileInput<MysqlOptions>;
 
 const folder = directoryWant(tlsPaths.folder, 0o755, 'root', 'it holds the files for TLS');
 

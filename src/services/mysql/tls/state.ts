@@ -2,7 +2,7 @@
 import * as z from 'zod';
 import { highestClaim } from '../../../cluster/record/epochs.ts';
 import { serviceReport } from '../../../cluster/reports/service.ts';
-import type { BaseFacts, ProfileInput } from '../../../engine/profile/profile.ts';
+import type { BaseFacts } from '../../../engine/profile/profile.ts';
 import { sha256 } from '../../../lib/sha256.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { field } from '../../../model/fields.ts';
@@ -11,12 +11,11 @@ import { lastKnown } from '../../../model/reading.ts';
 import type { Published } from '../../../model/report.ts';
 import { accountsNeedTls, requirementOn } from '../accounts/requirement.ts';
 import type { Observed } from '../observed.ts';
-import type { MysqlOptions } from '../options.ts';
+import type { Input } from '../options.ts';
 import { decideTls, decideVerification, type Others, type TlsPlan } from './decide.ts';
 import type { ObservedTls, WrittenTls } from './observed.ts';
 import { type MemberTls, memberTlsIn, serverTlsReport, sqlClientsIn } from './published.ts';
 
-type Input = ProfileInput<MysqlOptions>;
 type Seen = BaseFacts & Pick<Facts, 'published'>;
 
 export const loadedNote = declareNote(

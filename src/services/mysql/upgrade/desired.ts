@@ -1,6 +1,5 @@
 /** Stage `<service>/upgrade`: saves the newest order, and starts each step in a unit that outlives the agent. Pure. */
 
-import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import {
   newerOrder,
   orderInForce,
@@ -14,14 +13,12 @@ import { sideStage } from '../../common/desired-stage.ts';
 import { roleStage } from '../../common/replication/role-stages.ts';
 import { withConsent } from '../../common/wants.ts';
 import { rollbackAsideWants } from '../datadir/desired/aside.ts';
-import { command, evenPaused, note, sql, waitFor } from '../desired/steps.ts';
+import { command, detached, evenPaused, note, sql, waitFor } from '../desired/steps.ts';
 import { dialects } from '../dialect/index.ts';
 import { acknowledge } from '../dialect/semi-sync.ts';
 import type { Observed } from '../observed.ts';
-import type { MysqlOptions } from '../options.ts';
+import type { Input } from '../options.ts';
 import { activityOf, mustStopAcknowledging, stepText, type UpgradeState, upgradeStateOf } from './state.ts';
-
-type Input = ProfileInput<MysqlOptions>;
 
 /** Time between two cycles while this host has a step, and while it waits for others; ms. */
 const pollMs = { own: 2_000, others: 8_000 };
@@ -47,17 +44,8 @@ const start = (
     socket: options.socket,
     datadir: options.datadir,
   };
-  const unit = [`--unit=${upgradeUnit}`, `--description=hostkeel: ${stepText(step, order)}`];
-  const argv = [
-    '/usr/bin/systemd-run',
-    '--collect',
-    '--quiet',
-    ...unit,
-    '--',
-    '/usr/bin/agent',
-    'upgrade-step',
-    JSON.stringify(job),
-  ];
+  const work = ['/usr/bin/agent', 'upgrade-step', JSON.stringify(job)];
+  const argv = detached(upgradeUnit, stepText(step, order), [], work);
   return [
     note(stageOf(service), 'step', { notes: upgradeStepNote(service).write({ step, at: at.wall }) }, because),
     withConsent(command(stageOf(service), step, argv, because)),

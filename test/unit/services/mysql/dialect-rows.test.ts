@@ -97,7 +97,6 @@ describe('a MySQL', () => {
     expect(mysql.questions).toHaveLength(5);
     expect(readMysql()).toEqual({
       version: '8.4.6',
-      serverUuid: uuid,
       serverId: 3,
       readOnly: true,
       superReadOnly: true,

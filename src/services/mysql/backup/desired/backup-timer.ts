@@ -1,7 +1,6 @@
 /** The systemd timers on every host that make backups, verify them and archive binary logs (docs/mysql/backups.md). Pure. */
 
 import { areAllUpgraded } from '../../../../cluster/members/upgraded.ts';
-import type { ProfileInput } from '../../../../engine/profile/profile.ts';
 import { backupUnit } from '../../../../model/backup-status.ts';
 import type { Facts } from '../../../../model/facts.ts';
 import { docPage } from '../../../../model/remedies.ts';
@@ -9,7 +8,7 @@ import type { DesiredStage, Want } from '../../../../model/want.ts';
 import { sideStage } from '../../../common/desired-stage.ts';
 import { timerRemoval, timerWants, unitPathOf } from '../../../common/desired-timer.ts';
 import type { Observed } from '../../observed.ts';
-import type { MysqlOptions } from '../../options.ts';
+import type { Input } from '../../options.ts';
 import { backupOf } from '../options.ts';
 
 /** A service unit that checks whether work is due, and its timer. */
@@ -124,7 +123,7 @@ const stageOf = (name: string, service: string, wants: readonly Want[]): Desired
 });
 
 export const backupStages = (
-  { service, options }: ProfileInput<MysqlOptions>,
+  { service, options }: Input,
   facts: Facts,
   { hasBackupTimer, hasProofTimer, hasLogTimer }: Observed,
 ): readonly DesiredStage[] => {

@@ -1,5 +1,4 @@
 /** Has one voter make the first backup of a clone or after a rewind, with or without a schedule. Pure. */
-import type { ProfileInput } from '../../../../engine/profile/profile.ts';
 import { serverReport } from '../../../../failover/role/server-report.ts';
 import type { Facts } from '../../../../model/facts.ts';
 import { peerStatus } from '../../../../model/peer.ts';
@@ -8,7 +7,7 @@ import { lineageOf } from '../../../../model/rewind.ts';
 import type { DesiredStage } from '../../../../model/want.ts';
 import { textFile } from '../../../common/desired-files.ts';
 import { runningUnit, sideStage } from '../../../common/desired-stage.ts';
-import type { MysqlOptions } from '../../options.ts';
+import type { Input } from '../../options.ts';
 import { besideServer } from './backup-timer.ts';
 
 export const firstBackupUnit = 'hostkeel-first-backup.service';
@@ -47,10 +46,7 @@ const makerOf = (service: string, facts: Facts): string | undefined => {
   )[0]?.instance;
 };
 
-export const firstBackupStages = (
-  { service, options }: ProfileInput<MysqlOptions>,
-  facts: Facts,
-): readonly DesiredStage[] => {
+export const firstBackupStages = ({ service, options }: Input, facts: Facts): readonly DesiredStage[] => {
   const incarnation = lastKnown(facts.members)?.value.incarnation ?? '';
   if (options.backup === undefined || (options.clone === undefined && lineageOf(incarnation).rewinds === 0))
     return [];

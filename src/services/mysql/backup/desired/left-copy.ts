@@ -1,13 +1,12 @@
 /** Removes the local copy that a killed MySQL backup left behind, which is as large as the data. Pure. */
 
-import type { ProfileInput } from '../../../../engine/profile/profile.ts';
 import { copyNoteFile } from '../../../../model/backup-copy.ts';
 import { runtimeDirectory, stateDirectory } from '../../../../model/places.ts';
 import type { DesiredStage, Want } from '../../../../model/want.ts';
 import { sideStage } from '../../../common/desired-stage.ts';
 import { command, sql, waitFor } from '../../desired/steps.ts';
 import type { LeftCopy, Observed } from '../../observed.ts';
-import type { MysqlOptions } from '../../options.ts';
+import type { Input } from '../../options.ts';
 
 const noteFile = `${stateDirectory}/${copyNoteFile}`;
 /** While this lock is held another backup is running, and that one removes the copy itself. */
@@ -27,7 +26,7 @@ const wantsFor = (stage: string, socket: string, { directory, filledBy }: LeftCo
 };
 
 export const leftCopyStages = (
-  { service, options }: ProfileInput<MysqlOptions>,
+  { service, options }: Input,
   { leftCopy }: Observed,
 ): readonly DesiredStage[] => {
   if (leftCopy === undefined) return [];

@@ -3,7 +3,6 @@
  * is separate from the role stage, which does not wait for it. Pure.
  */
 import { isDeepStrictEqual } from 'node:util';
-import type { ProfileInput } from '../../../../engine/profile/profile.ts';
 import type { Facts } from '../../../../model/facts.ts';
 import { lastKnown } from '../../../../model/reading.ts';
 import type { DesiredStage, DoWant, Want } from '../../../../model/want.ts';
@@ -11,14 +10,12 @@ import { sideStage } from '../../../common/desired-stage.ts';
 import { names } from '../../datadir/marker.ts';
 import { command, evenFull, note, sql } from '../../desired/steps.ts';
 import { logsNote } from '../../notes.ts';
-import type { Lacking, Observed } from '../../observed.ts';
-import type { MysqlOptions } from '../../options.ts';
-import { markerOf } from '../../replication/desired/role-input.ts';
+import { type Lacking, markerOf, type Observed } from '../../observed.ts';
+import type { Input } from '../../options.ts';
 import { neverExpire, purgeTo } from '../expiry.ts';
 import { notedLacking } from '../lacking.ts';
 import { holdOf, notedPurge } from '../log-hold.ts';
 
-type Input = ProfileInput<MysqlOptions>;
 type Hold = NonNullable<ReturnType<typeof holdOf>>;
 
 const MiB = 1024 ** 2;

@@ -3,7 +3,6 @@
  * data aside. Each step follows from what is seen. Pure.
  */
 
-import type { ProfileInput } from '../../../../engine/profile/profile.ts';
 import type { Facts } from '../../../../model/facts.ts';
 import type { DesiredStage, Want } from '../../../../model/want.ts';
 import {
@@ -12,16 +11,14 @@ import {
   primaryStopWants,
   stagesOfRewind,
 } from '../../../common/replication/rewind.ts';
+import { stopUnit } from '../../../common/wants.ts';
 import { recipientUnit } from '../../datadir/copies.ts';
 import { allAsideWants } from '../../datadir/desired/aside.ts';
 import { waitFor } from '../../desired/steps.ts';
-import type { Observed } from '../../observed.ts';
-import type { MysqlOptions } from '../../options.ts';
+import { markerOf, type Observed } from '../../observed.ts';
+import type { Input } from '../../options.ts';
 import { roleContextOf } from '../../replication/desired/context.ts';
 import { fenceWant } from '../../replication/desired/fence.ts';
-import { markerOf } from '../../replication/desired/role-input.ts';
-
-type Input = ProfileInput<MysqlOptions>;
 
 /** The replicas acknowledge the primary's last commits, so they stop after it is read-only. */
 const lastCommitsWants = (input: Input, facts: Facts, observed: Observed): readonly Want[] => {
@@ -37,22 +34,13 @@ const lastCommitsWants = (input: Input, facts: Facts, observed: Observed): reado
 };
 
 const stopCopyWants = ({ service }: Input, { copy }: Observed): readonly Want[] => {
-  const unit = recipientUnit(service);
-  if (copy?.kind !== 'known' || !copy.value.runs) return [];
-  return [{ kind: 'do', step: { id: `${service}/unit.stop/${unit}`, kind: 'unit.stop', unit, because } }];
+  return copy?.kind === 'known' && copy.value.runs
+    ? [stopUnit(service, recipientUnit(service), because)]
+    : [];
 };
 
 const asideWants = (input: Input, facts: Facts, observed: Observed): readonly Want[] | undefined => {
-  const { datadir } = observed;
-  if (datadir.kind === 'unknown')
-    return [waitFor('local', 'the data directory is read', [input.options.datadir], datadir.because)];
-  const aside = allAsideWants(
-    input,
-    facts,
-    observed,
-    datadir.value,
-    lastCommitsWants(input, facts, observed),
-  );
+  const aside = allAsideWants(input, facts, observed, lastCommitsWants(input, facts, observed));
   return aside && [...stopCopyWants(input, observed), ...aside];
 };
 

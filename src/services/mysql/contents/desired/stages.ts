@@ -1,12 +1,11 @@
 /** The stages that keep events and accounts in step with the server's role. All are optional. Pure. */
 
-import type { ProfileInput } from '../../../../engine/profile/profile.ts';
 import { decideRole } from '../../../../failover/role/decide.ts';
 import type { Facts } from '../../../../model/facts.ts';
 import type { DesiredStage, Want } from '../../../../model/want.ts';
 import { sideStage } from '../../../common/desired-stage.ts';
 import type { Observed } from '../../observed.ts';
-import type { MysqlOptions } from '../../options.ts';
+import type { Input } from '../../options.ts';
 import { roleContextOf } from '../../replication/desired/context.ts';
 import { eventNoteWants, eventWants, schedulerWants } from './events.ts';
 import { privilegeWants } from './privileges.ts';
@@ -21,11 +20,7 @@ const parts: { readonly [part: string]: (context: ContentContext) => readonly Wa
   accounts: replacedAccountWants,
 };
 
-export const contentStages = (
-  input: ProfileInput<MysqlOptions>,
-  facts: Facts,
-  observed: Observed,
-): readonly DesiredStage[] => {
+export const contentStages = (input: Input, facts: Facts, observed: Observed): readonly DesiredStage[] => {
   const { service } = input;
   const { contents } = observed;
   const context = roleContextOf(input, facts, observed);

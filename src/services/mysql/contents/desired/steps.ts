@@ -1,4 +1,5 @@
 /** Builds the SQL steps of the stages in stages.ts, none of which may hold a pass up. Pure. */
+import { decideRole } from '../../../../failover/role/decide.ts';
 import type { RoleDecision } from '../../../../failover/role/types.ts';
 import type { Text } from '../../../../model/secret.ts';
 import type { Want } from '../../../../model/want.ts';
@@ -23,7 +24,7 @@ export const isWritable = "CONCAT(@@global.read_only) IN ('0', 'OFF')";
 
 /** Statements that the binary log does not get. An operator's sql_mode may change the syntax. */
 export const local = (
-  { stage, input, facts }: ContentContext,
+  { stage, input, facts }: RoleContext,
   subject: string,
   statements: readonly (string | Text)[],
   because: string,
@@ -44,13 +45,13 @@ export const refuseIfFenced = `IF NOT ${isWritable} THEN SIGNAL SQLSTATE '45000'
 
 /** Statements that replicate. Empty unless this is the writable primary, it has the agent's database, and it can commit now. */
 export const replicated = (
-  context: ContentContext,
+  context: RoleContext & Partial<Pick<ContentContext, 'decision'>>,
   subject: string,
   statements: readonly (string | Text)[],
   because: string,
 ): readonly Want[] => {
-  const { server } = context.present;
-  if (statements.length === 0 || context.decision !== 'serve') return [];
+  const { server, role } = context.present;
+  if (statements.length === 0 || (context.decision ?? decideRole(role).kind) !== 'serve') return [];
   if (server.identity === undefined || !commitsFlow(server)) return [];
   const guard = context.dialect.name === 'mariadb' ? [refuseIfFenced] : [];
   const guarded = statements.flatMap((statement) => [...guard, statement]);

@@ -7,7 +7,6 @@
  * 4. The other hosts give up their blank servers and get copies (aside.ts).
  */
 
-import type { ProfileInput } from '../../../../engine/profile/profile.ts';
 import { serverReport } from '../../../../failover/role/server-report.ts';
 import type { Facts } from '../../../../model/facts.ts';
 import { awaitedPerson } from '../../../../model/plan.ts';
@@ -19,12 +18,10 @@ import { sql, waitFor } from '../../desired/steps.ts';
 import type { Dialect } from '../../dialect/dialect.ts';
 import { dialects } from '../../dialect/index.ts';
 import type { DatadirState, Observed, ServerState } from '../../observed.ts';
-import type { MysqlOptions } from '../../options.ts';
+import type { Input } from '../../options.ts';
 import type { RoleContext } from '../../replication/desired/context.ts';
 import type { Marker } from '../marker.ts';
 import { foreignEntries } from './foreign.ts';
-
-type Input = ProfileInput<MysqlOptions>;
 
 /** Whether the cluster ever had a primary; undefined until the record is read. */
 export const hadPrimary = ({ roles }: Facts): boolean | undefined => {

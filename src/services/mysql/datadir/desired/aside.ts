@@ -12,7 +12,6 @@
  */
 
 import { beganWithData, lastActivated } from '../../../../cluster/record/epochs.ts';
-import type { ProfileInput } from '../../../../engine/profile/profile.ts';
 import { batches } from '../../../../lib/batches.ts';
 import type { Facts } from '../../../../model/facts.ts';
 import type { NoteWrites } from '../../../../model/note.ts';
@@ -31,10 +30,9 @@ import {
   renewalNote,
   strandedNote,
 } from '../../notes.ts';
-import type { DatadirState, Observed } from '../../observed.ts';
-import type { MysqlOptions } from '../../options.ts';
+import { type DatadirState, markerOf, type Observed } from '../../observed.ts';
+import type { Input } from '../../options.ts';
 import { wasSaved } from '../../rejoin/repair.ts';
-import { markerOf } from '../../replication/desired/role-input.ts';
 import { encodeMarker, type InitRecord, keptFolder, keptName, names } from '../marker.ts';
 import { decideRebuild } from '../rebuild.ts';
 import { hadPrimary } from './adoption.ts';
@@ -43,7 +41,6 @@ import { inside } from './inside.ts';
 import { removalWants } from './removal.ts';
 import { makePrivate, newUuid, readBack } from './scratch.ts';
 
-type Input = ProfileInput<MysqlOptions>;
 type Go = Extract<RebuildOrder, { readonly kind: 'go' }>;
 
 /** A command line has a size limit, and a server may have very many databases and logs. */
@@ -211,10 +208,13 @@ export const allAsideWants = (
   input: Input,
   facts: Facts,
   observed: Observed,
-  state: DatadirState,
   first: readonly Want[],
   because = 'the cluster is rewound',
 ): readonly Want[] | undefined => {
+  const { datadir } = observed;
+  if (datadir.kind === 'unknown')
+    return [waitFor('local', 'the data directory is read', [input.options.datadir], datadir.because)];
+  const state = datadir.value;
   const place = placeIn(state);
   if (state.marker.kind === 'absent') {
     // A copy that was under way leaves its record, and perhaps a part of the data.
@@ -236,11 +236,8 @@ export const rollbackAsideWants = (
   observed: Observed,
 ): readonly Want[] | undefined => {
   const because = 'the upgrade is rolled back';
-  const { datadir } = observed;
   const marker = markerOf(observed);
-  if (datadir.kind === 'unknown')
-    return [waitFor('local', 'the data directory is read', [input.options.datadir], datadir.because)];
-  const wants = allAsideWants(input, facts, observed, datadir.value, [], because);
+  const wants = allAsideWants(input, facts, observed, [], because);
   if (marker === undefined || rebuildNote(input.service).read(facts.state).of === marker.server) return wants;
   return [
     note(input.service, 'rebuild', { notes: notesOver(input, facts, marker) }, because),

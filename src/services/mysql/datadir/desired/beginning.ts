@@ -8,7 +8,6 @@ import { nameOfVoter } from '../../../../cluster/members/digest.ts';
 import { lastActivated } from '../../../../cluster/record/epochs.ts';
 import type { VotersDecision } from '../../../../cluster/voters/listed.ts';
 import { decideVoters } from '../../../../cluster/voters/voters.ts';
-import type { ProfileInput } from '../../../../engine/profile/profile.ts';
 import { majorityLost, remainingVoters, whyOff } from '../../../../failover/claim/remaining-voters.ts';
 import type { ServerReport } from '../../../../failover/role/server-report.ts';
 import { serverReport } from '../../../../failover/role/server-report.ts';
@@ -25,13 +24,11 @@ import { beginOfClone } from '../../../common/clone-option.ts';
 import { beginOfRewind } from '../../../common/replication/rewind.ts';
 import { create, refuse, waitFor } from '../../desired/steps.ts';
 import type { Observed } from '../../observed.ts';
-import type { MysqlOptions } from '../../options.ts';
+import type { Input } from '../../options.ts';
 import { isFetched } from '../marker.ts';
 import { describeCopy, failuresOf } from './copy.ts';
 import { foreignEntries } from './foreign.ts';
 import type { Beginning } from './scratch.ts';
-
-type Input = ProfileInput<MysqlOptions>;
 
 const waiting = (...wants: readonly Want[]): Beginning => ({ kind: 'wait', wants });
 

@@ -12,7 +12,7 @@ import { sourceBegin } from '../../../../model/source.ts';
 import type { Want } from '../../../../model/want.ts';
 import { stopUnit } from '../../../common/wants.ts';
 import { backoffLeft, type Failures } from '../../desired/backoff.ts';
-import { command, note, waitFor } from '../../desired/steps.ts';
+import { command, detached, note, waitFor } from '../../desired/steps.ts';
 import { joinedNote } from '../../notes.ts';
 import type { CopyState } from '../../observed.ts';
 import { copyPackageWant, recipientCommand, recipientUnit } from '../copies.ts';
@@ -192,15 +192,12 @@ const sourceOf = ({ datadir, place, stage, beginning }: DatadirInput, seed: Seed
 const begin = (input: DatadirInput, { from, take, origin, because }: Source): readonly Want[] => {
   const { stage, dialect } = input;
   const unit = recipientUnit(stage);
-  const properties = ['CPUWeight=50', 'Nice=5', 'OOMScoreAdjust=500'].map(
-    (property) => `--property=${property}`,
-  );
-  const own = [`--unit=${unit}`, `--description=hostkeel: a copy from ${from}`, ...properties];
+  const argv = detached(unit, `a copy from ${from}`, ['CPUWeight=50', 'Nice=5', 'OOMScoreAdjust=500'], take);
   return [
     ...(dialect.name === 'mariadb' ? [copyPackageWant('it is needed to copy the data')] : []),
     writeInit(input, { v: 1, server: identityOf(input), ...origin }, because),
     makeScratch(input, because),
-    command(stage, 'copy', ['/usr/bin/systemd-run', '--collect', '--quiet', ...own, '--', ...take], because),
+    command(stage, 'copy', argv, because),
     waitFor('barrier', `the copy from ${from} is complete`, [from], `${because}${insteadOf(input)}`),
   ];
 };

@@ -49,8 +49,10 @@ const markerOf = (
   decided: adopted && hadPrimary(input.facts) === true,
 });
 
-const writeMarker = (input: DatadirInput, marker: Marker, because: string): Want =>
-  write(input.stage, `${input.datadir}/${names.marker}`, 'root', encodeMarker(marker), because);
+const writeMarker = (input: DatadirInput, marker: Marker, because: string): readonly Want[] => [
+  write(input.stage, `${input.datadir}/${names.marker}`, 'root', encodeMarker(marker), because),
+  readBack('the marker is found'),
+];
 
 /**
  * The system tables, redo and undo logs of a new server take half of this. The space is checked first, because the server's
@@ -131,12 +133,11 @@ const move = (input: DatadirInput, { server, ...origin }: InitRecord): readonly 
       ? []
       : [removeScratch(input, 'the scratch directory is no longer needed')]),
     sync(stage, 'sync-datadir', datadir),
-    writeMarker(
+    ...writeMarker(
       input,
       markerOf(input, server, { ...origin, adopted: false }),
       'the data directory is complete',
     ),
-    readBack('the marker is found'),
   ];
 };
 
@@ -145,12 +146,11 @@ const adopt = (input: DatadirInput): readonly Want[] => {
   const server = state.autoUuid ?? newUuid(input.facts);
   return [
     ...(state.autoUuid === undefined ? writeOwnFiles(input, server) : []),
-    writeMarker(
+    ...writeMarker(
       input,
       markerOf(input, server, { adopted: true }),
       'adopt: true, and there is data without a marker',
     ),
-    readBack('the marker is found'),
   ];
 };
 

@@ -4,7 +4,6 @@
  * have changed. If the backup is rejected, the reason is noted and the member gets a copy instead. Pure.
  */
 import { highestClaim } from '../../../../cluster/record/epochs.ts';
-import type { ProfileInput } from '../../../../engine/profile/profile.ts';
 import { showMoment } from '../../../../lib/moment.ts';
 import { showDuration, showSize } from '../../../../lib/quantity.ts';
 import type { CopyProgress, JoiningBackup } from '../../../../model/copy.ts';
@@ -16,7 +15,7 @@ import type { Dialect } from '../../dialect/dialect.ts';
 import { parseBinlogState, unnamedIn } from '../../gtid/mariadb-state.ts';
 import { rebuildNote } from '../../notes.ts';
 import type { CopyState, LogReach, Observed } from '../../observed.ts';
-import type { MysqlOptions } from '../../options.ts';
+import type { Input } from '../../options.ts';
 import { donorReportOf } from '../report.ts';
 import type { CopyAttempts } from './scratch.ts';
 import { copyNoteOf, type DatadirInput } from './scratch.ts';
@@ -54,7 +53,7 @@ export const noteRefusal = (
  * again.
  */
 export const orBackup = (
-  { service, options }: Pick<ProfileInput<MysqlOptions>, 'service' | 'options'>,
+  { service, options }: Pick<Input, 'service' | 'options'>,
   facts: Facts,
   { source, hasNewerSeries }: Observed,
   seed: Seed,
@@ -133,8 +132,7 @@ const stillMs = 600_000;
 const isFetchStalled = ({ at }: Facts, { phase, movedAt = at.wall }: CopyProgress): boolean =>
   ['connecting', 'receiving'].includes(phase) && at.wall - movedAt >= stillMs;
 
-export type JoiningVerdict =
-  { readonly kind: 'drop'; readonly because: string } | { readonly kind: 'wait'; readonly because: string };
+export type JoiningVerdict = { readonly kind: 'drop' | 'wait'; readonly because: string };
 
 /** Whether to drop the backup or to wait. Undefined while it is being fetched, and once it may be used. */
 export const evaluateJoining = (

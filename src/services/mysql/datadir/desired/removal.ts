@@ -3,17 +3,14 @@
  * it. Pure.
  */
 
-import type { ProfileInput } from '../../../../engine/profile/profile.ts';
 import type { Facts } from '../../../../model/facts.ts';
 import type { DesiredStage, Want } from '../../../../model/want.ts';
 import { sideStage } from '../../../common/desired-stage.ts';
-import { command, waitFor } from '../../desired/steps.ts';
+import { command, detached, waitFor } from '../../desired/steps.ts';
 import type { Observed } from '../../observed.ts';
-import type { MysqlOptions } from '../../options.ts';
+import type { Input } from '../../options.ts';
 import { keptFolder, keptPath } from '../marker.ts';
 import { inside } from './inside.ts';
-
-type Input = ProfileInput<MysqlOptions>;
 
 export const removingUnit = (service: string): string => `hostkeel-remove-${service}.service`;
 
@@ -27,9 +24,8 @@ export const removalWants = (
   const because = 'the old data is being discarded';
   const done = { ...waitFor('barrier', 'the old data is removed', [unit], because), apart: true as const };
   if (observed.removing) return [done];
-  const own = [`--unit=${unit}`, '--description=hostkeel: removes old data', '--property=Nice=5'];
   const remove = inside(options.datadir, keptFolder, ['/bin/rm', '-rf', '--', ...kept]);
-  const argv = ['/usr/bin/systemd-run', '--collect', '--quiet', ...own, '--', ...remove];
+  const argv = detached(unit, 'removes old data', ['Nice=5'], remove);
   return [command(service, 'remove-kept', argv, because), done];
 };
 

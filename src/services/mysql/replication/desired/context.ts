@@ -1,6 +1,5 @@
 /** The context of one role decision, and a want that any outcome of it may need. */
 
-import type { ProfileInput } from '../../../../engine/profile/profile.ts';
 import type { RoleDecision } from '../../../../failover/role/types.ts';
 import { lastResultOf } from '../../../../lib/memo.ts';
 import type { Facts } from '../../../../model/facts.ts';
@@ -10,14 +9,14 @@ import { encodeMarker, type Marker, names } from '../../datadir/marker.ts';
 import { waitFor, write } from '../../desired/steps.ts';
 import type { Dialect } from '../../dialect/dialect.ts';
 import type { Observed } from '../../observed.ts';
-import type { MysqlOptions } from '../../options.ts';
+import type { Input } from '../../options.ts';
 import { dialectOf } from '../../source/dialect.ts';
 import { type TlsState, tlsStateOf } from '../../tls/state.ts';
 import { type Present, presentOf } from './role-input.ts';
 
 export interface RoleContext {
   readonly stage: string;
-  readonly input: ProfileInput<MysqlOptions>;
+  readonly input: Input;
   readonly facts: Facts;
   readonly dialect: Dialect;
   readonly present: Present;
@@ -35,7 +34,7 @@ export const rewriteMarker = (
 
 /** The context of the role decision, or the name of what is still missing. Many stages of a pass ask for it. */
 export const roleContextOf = lastResultOf(
-  (input: ProfileInput<MysqlOptions>, facts: Facts, observed: Observed): RoleContext | string => {
+  (input: Input, facts: Facts, observed: Observed): RoleContext | string => {
     const present = presentOf(input, facts, observed);
     if (typeof present === 'string') return present;
     const tls = tlsStateOf(input, facts, observed);

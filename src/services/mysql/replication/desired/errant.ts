@@ -15,6 +15,7 @@ import { note, refuse, waitFor } from '../../desired/steps.ts';
 import { showErrant } from '../../gtid/select.ts';
 import { errantNote } from '../../notes.ts';
 import type { Observed } from '../../observed.ts';
+import type { Input } from '../../options.ts';
 import { findingStages } from '../../rejoin/finding.ts';
 import { standInOf } from '../../rejoin/stand-in.ts';
 import { repairStages, repairWant } from '../../rejoin/wants.ts';
@@ -74,11 +75,7 @@ const remedyFor = (
  * Reports errant transactions in an optional stage. The role stage goes on until the primary's next transaction collides with
  * one of their numbers. The host still counts as healthy, so no other host has to delay a restart.
  */
-const serverStages = (
-  input: ReplicaContext['input'],
-  facts: Facts,
-  observed: Observed,
-): readonly DesiredStage[] => {
+const serverStages = (input: Input, facts: Facts, observed: Observed): readonly DesiredStage[] => {
   const context = roleContextOf(input, facts, observed);
   if (typeof context === 'string') return [];
   const { present } = context;

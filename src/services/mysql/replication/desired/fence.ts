@@ -7,6 +7,8 @@ import type { ClientSessions } from '../../../../model/switchover.ts';
 import type { Want } from '../../../../model/want.ts';
 import { ownUsers } from '../../accounts/wanted.ts';
 import { disconnecting } from '../../dialect/fencing.ts';
+import type { ServerState } from '../../observed.ts';
+import type { Input } from '../../options.ts';
 import type { RoleContext } from './context.ts';
 
 /** No lease ends meanwhile, so a read-only server that is only slow gets longer than F before it is killed, ms. */
@@ -29,10 +31,10 @@ const closeWant = (
   },
 });
 
-export const sessionsOf = ({ input, present }: RoleContext): ClientSessions => ({
+export const sessionsOf = ({ options }: Input, server: ServerState): ClientSessions => ({
   protocol: 'mysql',
-  target: { socket: input.options.socket },
-  spared: ownUsers(present.server),
+  target: { socket: options.socket },
+  spared: ownUsers(server),
 });
 
 /** Makes a writable server read-only and disconnects its clients, as the guard does. If that fails, kills the server. */

@@ -5,7 +5,6 @@
 
 import { lastActivated, replacedByElection } from '../../../../cluster/record/epochs.ts';
 import { addressOf } from '../../../../cluster/voters/listed.ts';
-import type { ProfileInput } from '../../../../engine/profile/profile.ts';
 import { holdLines } from '../../../../failover/arbiter/hold.ts';
 import { unsettled } from '../../../../failover/arbiter/recoveries.ts';
 import { isStoreOut } from '../../../../failover/arbiter/store-outage.ts';
@@ -20,7 +19,7 @@ import { ordersIn } from '../../../common/replication/switchover.ts';
 import { evenPaused, write } from '../../desired/steps.ts';
 import { dialects } from '../../dialect/index.ts';
 import type { Observed } from '../../observed.ts';
-import type { MysqlOptions } from '../../options.ts';
+import type { Input } from '../../options.ts';
 import { gtidsOf } from '../durability.ts';
 
 const contentOf = (service: string, facts: Facts, observed: Observed): string | undefined => {
@@ -57,11 +56,7 @@ const contentOf = (service: string, facts: Facts, observed: Observed): string | 
 };
 
 /** Only beside an Orchestrator. Only the daemon keeps the file: `agent once` has the stage, and nothing to do in it. */
-export const holdStages = (
-  { service }: ProfileInput<MysqlOptions>,
-  facts: Facts,
-  observed: Observed,
-): readonly DesiredStage[] => {
+export const holdStages = ({ service }: Input, facts: Facts, observed: Observed): readonly DesiredStage[] => {
   if (facts.arbiter === undefined) return [];
   const name = `${service}/hold`;
   const content = facts.lease === undefined ? undefined : contentOf(service, facts, observed);

@@ -3,7 +3,7 @@
 import { isReader } from '../../../../cluster/readers.ts';
 import { lastActivated, sameHolder } from '../../../../cluster/record/epochs.ts';
 import { newestVoters } from '../../../../cluster/voters/listed.ts';
-import type { BaseFacts, ProfileInput } from '../../../../engine/profile/profile.ts';
+import type { BaseFacts } from '../../../../engine/profile/profile.ts';
 import { decideRole } from '../../../../failover/role/decide.ts';
 import type { Facts } from '../../../../model/facts.ts';
 import { lastKnown } from '../../../../model/reading.ts';
@@ -22,14 +22,12 @@ import { accountsIn } from '../../accounts/wanted.ts';
 import { evenPaused, sql } from '../../desired/steps.ts';
 import { when } from '../../dialect/conditional.ts';
 import type { Lock, Lockout, Observed, ServerState } from '../../observed.ts';
-import type { MysqlOptions } from '../../options.ts';
+import type { Input } from '../../options.ts';
 import { disconnectSql, lockSql, unlockSql } from '../lockout.ts';
 import { whyPassive } from '../passive.ts';
 import { type RoleContext, roleContextOf } from './context.ts';
 import { replicasToFill } from './primary.ts';
 import { serverViewOf } from './role-input.ts';
-
-type Input = ProfileInput<MysqlOptions>;
 
 /** A server starts without acknowledging. A receiver keeps the setting with which it started. */
 const isMute = (observed: Observed): boolean => {

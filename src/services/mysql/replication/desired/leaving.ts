@@ -58,7 +58,7 @@ export const resignWants = (context: RoleContext, decision: Decided<'resign'>): 
   if (phase === 'holding')
     return [
       enter('closing'),
-      closeSessions(stage, sessionsOf(context), because),
+      closeSessions(stage, sessionsOf(input, present.server), because),
       enter('closed'),
       ...readOnly,
       ...(order.force ? [] : disconnectWants(context, { epoch: order.epoch, because })),

@@ -12,9 +12,8 @@ import type { Want } from '../../../../model/want.ts';
 import { command, note } from '../../desired/steps.ts';
 import { dialects } from '../../dialect/index.ts';
 import { lockedOutNote } from '../../notes.ts';
-import type { Observed } from '../../observed.ts';
+import { markerOf, type Observed } from '../../observed.ts';
 import { isStalled } from '../durability.ts';
-import { markerOf } from './role-input.ts';
 
 /** How long replicas are locked out before the restart, ms. They try each second, and a client may leave meanwhile. */
 const patienceMs = 10_000;

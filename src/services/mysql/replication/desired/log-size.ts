@@ -3,7 +3,6 @@
  * connects, and commits wait meanwhile. MariaDB 10.11 sends no heartbeat during that search, so a replica gives up after 4 s, and the
  * search begins again. Pure.
  */
-import type { ProfileInput } from '../../../../engine/profile/profile.ts';
 import type { Facts } from '../../../../model/facts.ts';
 import { field } from '../../../../model/fields.ts';
 import { declareNote } from '../../../../model/note.ts';
@@ -13,12 +12,9 @@ import { sideStage } from '../../../common/desired-stage.ts';
 import { mib } from '../../../common/options.ts';
 import { inquiriesIn } from '../../../common/replication/switchover.ts';
 import { note, sql } from '../../desired/steps.ts';
-import type { Observed, ServerState } from '../../observed.ts';
-import type { MysqlOptions } from '../../options.ts';
+import { markerOf, type Observed, type ServerState } from '../../observed.ts';
+import type { Input } from '../../options.ts';
 import { settingFor } from '../../settings/option-file.ts';
-import { markerOf } from './role-input.ts';
-
-type Input = ProfileInput<MysqlOptions>;
 
 /** A gp3 volume reads the wanted size in half a second. */
 const logBytes = { default: 1_024 * mib, wanted: 64 * mib };

@@ -1,6 +1,5 @@
 /** Builds the input of the role decision from the facts and the observation of the server. */
 
-import type { ProfileInput } from '../../../../engine/profile/profile.ts';
 import type { OwnDurability, RoleInput } from '../../../../failover/role/types.ts';
 import { releaseToRecord } from '../../../../failover/upgrade/order.ts';
 import type { Facts } from '../../../../model/facts.ts';
@@ -11,15 +10,13 @@ import { activationIn } from '../../../common/replication/notes.ts';
 import { promotionOf, roleInputOf } from '../../../common/replication/role-input.ts';
 import type { Marker } from '../../datadir/marker.ts';
 import { dialects } from '../../dialect/index.ts';
-import { type Observed, receivedOf, type ServerState } from '../../observed.ts';
-import type { MysqlOptions } from '../../options.ts';
+import { markerOf, type Observed, receivedOf, type ServerState } from '../../observed.ts';
+import type { Input } from '../../options.ts';
 import { refusalToForm } from '../../premises/variables.ts';
 import { gtidsOf, originOfData, reportOf, type Seen } from '../durability.ts';
 import { declinedBy } from '../election.ts';
 import { mayWaitForTwo } from '../failover-option.ts';
 import { publishPassive } from '../passive.ts';
-
-type Input = ProfileInput<MysqlOptions>;
 
 /** This host's incarnation: from the cloud's member list, otherwise from its data's marker. */
 export const incarnationOf = (facts: Facts, observed: Observed): string | undefined =>
@@ -34,11 +31,6 @@ export interface Present {
   readonly applierBlockers?: Observed['applierBlockers'];
   readonly killedCommits?: Observed['killedCommits'];
 }
-
-export const markerOf = (observed: Observed): Marker | undefined => {
-  const marker = observed.datadir.kind === 'known' ? observed.datadir.value.marker : undefined;
-  return marker?.kind === 'ok' ? marker.value : undefined;
-};
 
 export const serverViewOf = (observed: Observed): ServerView => ({
   identity: markerOf(observed)?.server,
@@ -143,7 +135,4 @@ export const promotion = (
   facts: Facts,
   observed: Observed,
   request: PromotionRequest,
-): PromotionDecision => {
-  const present = presentOf(input, facts, observed);
-  return promotionOf(present, request);
-};
+): PromotionDecision => promotionOf(presentOf(input, facts, observed), request);

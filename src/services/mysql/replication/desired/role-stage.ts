@@ -1,6 +1,5 @@
 /** The replication driver of MySQL and MariaDB, and what the stages of a role need besides the protocol's decision. */
 
-import type { ProfileInput } from '../../../../engine/profile/profile.ts';
 import { decideRole } from '../../../../failover/role/decide.ts';
 import type { Facts } from '../../../../model/facts.ts';
 import type { Want } from '../../../../model/want.ts';
@@ -19,8 +18,8 @@ import { awaitsData } from '../../datadir/desired/beginning.ts';
 import type { Marker } from '../../datadir/marker.ts';
 import { refuse, waitFor } from '../../desired/steps.ts';
 import { withTuning } from '../../desired/tuning-stage.ts';
-import type { Observed } from '../../observed.ts';
-import type { MysqlOptions } from '../../options.ts';
+import { markerOf, type Observed } from '../../observed.ts';
+import type { Input } from '../../options.ts';
 import { choiceWants } from '../../readers/choice.ts';
 import { turningWants } from '../../readers/turning.ts';
 import { markingWants, serverIdBase, unlinkWants, untilUnlinked } from '../../source/desired-role.ts';
@@ -35,11 +34,9 @@ import { disconnectWants, drainWants, fencedWants, fetchWants, resignWants } fro
 import { lockedOutWants } from './locked-out.ts';
 import { activationWants, serveWants } from './primary.ts';
 import { replicationWants } from './replica.ts';
-import { incarnationOf, markerOf, serverViewOf } from './role-input.ts';
+import { incarnationOf, serverViewOf } from './role-input.ts';
 import { identityWants } from './server-id.ts';
 import { startWaitingWants, stopWaitingWants } from './waiting.ts';
-
-type Input = ProfileInput<MysqlOptions>;
 
 const serverIdWants = (context: RoleContext): readonly Want[] => {
   const { stage, input, facts, present } = context;
@@ -66,7 +63,7 @@ const driverOf = (context: RoleContext, observed: Observed): ReplicationDriver =
   close: ({ because }) => [fenceWant(context, because)],
   disconnect: (decision) => disconnectWants(context, decision),
   resign: (decision) => resignWants(context, decision),
-  beforeChange: (change) => beforeChange(context, change, sessionsOf(context)),
+  beforeChange: (change) => beforeChange(context, change, sessionsOf(context.input, context.present.server)),
   drain: (decision) => drainWants(context, decision),
   fetch: (decision) => fetchWants(context, decision),
   'require-acks': (decision) => startWaitingWants(context, decision),

@@ -1,12 +1,11 @@
 /** Disconnects the clients that hold up a move of the primary. Pure. */
 
-import type { ProfileInput } from '../../../../engine/profile/profile.ts';
 import type { Text } from '../../../../model/secret.ts';
 import type { DesiredStage, Want } from '../../../../model/want.ts';
 import { sideStage } from '../../../common/desired-stage.ts';
 import { sql } from '../../desired/steps.ts';
 import type { Blocking, DialectName, Observed } from '../../observed.ts';
-import type { MysqlOptions } from '../../options.ts';
+import type { Input } from '../../options.ts';
 import type { RoleContext } from './context.ts';
 
 /**
@@ -39,7 +38,7 @@ export const freeApplierWants = ({ stage, input, dialect, present }: RoleContext
 
 /** Stage `<service>/unblock`: for a switchover with `--force`, and for a takeover that stalls the writes. */
 export const unblockStages = (
-  { service, options }: ProfileInput<MysqlOptions>,
+  { service, options }: Input,
   { blockers, dialect }: Observed,
 ): readonly DesiredStage[] => {
   const { ends, begun } = blockers?.inquiry ?? {};
