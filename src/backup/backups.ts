@@ -34,6 +34,7 @@ export interface BackupRequest {
   readonly isDue: boolean;
   /** Even on a primary. */
   readonly here: boolean;
+  /** Without a key, although the previous backup was encrypted. */
   readonly unencrypted: boolean;
   readonly incremental: boolean;
   readonly onBytes: (bytes: number) => void;
@@ -64,7 +65,9 @@ export interface RestoreRequest {
 }
 
 export interface TablesRequest extends RestoreRequest {
+  /** As they were typed. */
   readonly tables: readonly string[];
+  /** The other name: of the restored table, or with `replaces` of the live one. */
   readonly as: string | undefined;
   readonly replaces: boolean;
   readonly scratch: string | undefined;

@@ -1,6 +1,7 @@
 /** The result of `agent compare`, as JSON and as text. Pure. */
 
 import { someNames } from '../lib/some-names.ts';
+import { counted } from '../lib/style.ts';
 import { agreedOn, type Findings } from '../model/comparison.ts';
 
 export interface ReplicaResult extends Findings {
@@ -45,17 +46,15 @@ export const compareReport = (primary: string, replicas: readonly ReplicaResult[
   };
 };
 
-const counted = (count: number): string => `${count} ${count === 1 ? 'table' : 'tables'}`;
-
 /** A name may hold characters that would move a terminal's cursor. */
 const printable = (text: string): string => text.replaceAll(/\p{Cc}/gu, '?');
 
 const linesOf = (replica: ReplicaResult, primary: string): readonly string[] => {
   const { name, result, equalTables, differences, uncompared, failure } = replica;
   const headings = {
-    equal: `${name} is equal to the primary ${primary}: ${counted(equalTables)}`,
-    differs: `${name} differs from the primary ${primary}; equal: ${counted(equalTables)}`,
-    incomplete: `${name} is not proved equal to the primary ${primary}; equal: ${counted(equalTables)}`,
+    equal: `${name} is equal to the primary ${primary}: ${counted(equalTables, 'table')}`,
+    differs: `${name} differs from the primary ${primary}; equal: ${counted(equalTables, 'table')}`,
+    incomplete: `${name} is not proved equal to the primary ${primary}; equal: ${counted(equalTables, 'table')}`,
     delayed: `${name} is not compared: it is the delayed replica`,
   };
   return [

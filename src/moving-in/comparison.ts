@@ -1,8 +1,9 @@
 /** Keeps the result of `agent cutover --check` on this host, for the cutover. */
+
 import { join } from 'node:path';
 import type { BackupOptions } from '../backup/backups.ts';
-import { replaceFile } from '../host/files/atomic.ts';
-import { readFile, rm } from '../host/files/guarded.ts';
+import { readNote, writeNote } from '../backup/runner/job.ts';
+import { rm } from '../host/files/guarded.ts';
 import { parseJson } from '../lib/json.ts';
 import type { Objection } from '../model/switchover.ts';
 import { bareName } from './accept.ts';
@@ -11,10 +12,10 @@ import type { Comparison } from './report.ts';
 const comparisonFile = ({ paths }: BackupOptions): string => join(paths.state, 'comparison.json');
 
 export const saveComparison = (options: BackupOptions, found: Comparison) =>
-  replaceFile(comparisonFile(options), JSON.stringify(found), { mode: 0o600, uid: 0, gid: 0 });
+  writeNote(comparisonFile(options), found);
 
 export const savedComparison = async (options: BackupOptions) =>
-  parseJson(await readFile(comparisonFile(options), 'utf8').catch(() => '')) as Comparison | undefined;
+  parseJson((await readNote(comparisonFile(options))) ?? '') as Comparison | undefined;
 
 export const forgetComparison = (options: BackupOptions) => rm(comparisonFile(options), { force: true });
 

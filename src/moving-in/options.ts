@@ -1,7 +1,10 @@
 /** What `agent cutover` gives the job of any database. */
+
 import type { BackupOptions } from '../backup/backups.ts';
 import { WrongHost } from '../model/errors.ts';
 import type { Overview } from '../model/overview.ts';
+import { reloadAgent } from '../model/remedies.ts';
+import type { Objection } from '../model/switchover.ts';
 import type { CutoverReport } from './report.ts';
 
 export interface CutoverOptions extends BackupOptions {
@@ -26,3 +29,12 @@ export const requirePrimary = ({ members }: Overview, isActive = true): void => 
       primary && !primary.self ? `run it on ${primary.name}` : 'agent status',
     );
 };
+
+export type Outcome = Omit<CutoverReport, 'schema' | 'action'>;
+
+/** Objections to a demotion: an agent without the option would make its server writable after a failover, and so would Orchestrator. */
+export const withoutSourceObjections = ({ withoutSource = ['this host'] }: Overview): readonly Objection[] =>
+  withoutSource.map((name) => ({
+    because: `the agent of ${name} does not report the option source`,
+    remedy: `set it there, and run ${reloadAgent}`,
+  }));

@@ -1,7 +1,9 @@
 /** Stores backups in a directory on this host, such as a second disk or a network mount. */
+
 import { randomBytes } from 'node:crypto';
 import { type FileHandle, readdir } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
+import { Readable } from 'node:stream';
 import { removeIfThere, syncDirectory } from '../../host/files/atomic.ts';
 import { codeOf, explained } from '../../host/files/errors.ts';
 import { link, mkdir, open, readFile, rename, rm, stat } from '../../host/files/guarded.ts';
@@ -138,9 +140,7 @@ export const directoryStore = (top: string): Store => {
     create: (key, text, signal) =>
       explaining('write', key, async () => {
         await needTop(top);
-        const body = (async function* () {
-          yield Buffer.from(text);
-        })();
+        const body = Readable.from([Buffer.from(text)]);
         return draw(at(key), body, signal, (draft) =>
           link(draft, at(key)).then(
             () => true,

@@ -1,4 +1,5 @@
 /** Checks free disk space. A copy of the data often shares its disk with a live server, and must leave that server room. */
+
 import { statfs } from 'node:fs/promises';
 import { repeat } from '../../lib/poll.ts';
 import { showSize } from '../../lib/quantity.ts';
@@ -6,14 +7,15 @@ import { copyReserve } from '../../model/copy.ts';
 import { OperatorError } from '../../model/errors.ts';
 import { keptShare, volumeReserve } from '../../model/scratch.ts';
 import { gib } from '../../model/volume.ts';
+import { whileWatched } from '../runner/watched.ts';
 
-interface Space {
+export interface Space {
   /** The bytes available to users other than root. Root's reserve is the host's last resort. */
   readonly free: number;
   readonly total: number;
 }
 
-const spaceOf = async (path: string): Promise<Space> => {
+export const spaceOf = async (path: string): Promise<Space> => {
   const { bavail, blocks, bsize } = await statfs(path);
   return { free: bavail * bsize, total: blocks * bsize };
 };
@@ -84,21 +86,8 @@ export const watchRoom = (room: Room, over: AbortSignal): Promise<void> =>
   repeat({ everyMs: pollMs, signal: over }, () => keepReserve(room));
 
 /** Aborts `work` before the disk is full, whatever fills it, and even while no data arrives. */
-export const abortIfDiskFills = async <T>(
+export const abortIfDiskFills = <T>(
   room: Room,
   signal: AbortSignal,
   work: (signal: AbortSignal) => Promise<T>,
-): Promise<T> => {
-  const over = new AbortController();
-  const full = new AbortController();
-  const watching = watchRoom(room, over.signal).catch((error: unknown) => full.abort(error));
-  try {
-    return await work(AbortSignal.any([signal, full.signal]));
-  } catch (error) {
-    full.signal.throwIfAborted();
-    throw error;
-  } finally {
-    over.abort();
-    await watching;
-  }
-};
+): Promise<T> => whileWatched(signal, (over) => watchRoom(room, over), work);

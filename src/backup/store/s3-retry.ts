@@ -16,24 +16,15 @@ export const usual: S3RetryPolicy = { silentMs: 5_000, knownMs: 180_000, restMs:
 const longestRestMs = 10_000;
 
 /** The SDK's retry token: the state of one call's attempts. */
-class Attempts {
-  readonly count: number;
-  readonly restMs: number;
-  readonly failingSince: number | undefined;
+const attempts = (count: number, restMs: number, failingSince?: number) => ({
+  failingSince,
+  getRetryCount: () => count,
+  getRetryDelay: () => restMs,
+});
 
-  constructor(count: number, restMs: number, failingSince: number | undefined) {
-    this.count = count;
-    this.restMs = restMs;
-    this.failingSince = failingSince;
-  }
-
-  getRetryCount(): number {
-    return this.count;
-  }
-
-  getRetryDelay(): number {
-    return this.restMs;
-  }
+interface Attempts {
+  readonly failingSince?: number | undefined;
+  getRetryCount(): number;
 }
 
 interface Failure {
@@ -58,10 +49,9 @@ export const s3RetryStrategy = (
   return {
     /** The last error, if no call has succeeded since. */
     last: () => last,
-    acquireInitialRetryToken: async () => new Attempts(0, 0, undefined),
+    acquireInitialRetryToken: async () => attempts(0, 0),
     /** If this rejects, the SDK throws the call's own error instead. */
-    refreshRetryTokenForRetry: async (token: object, { errorType, error }: Failure) => {
-      if (!(token instanceof Attempts)) throw new Error('these attempts are of another strategy');
+    refreshRetryTokenForRetry: async (token: Attempts, { errorType, error }: Failure) => {
       isKnown ||= isAnswer(error);
       const since = token.failingSince ?? now();
       // A conditional write met another request for its key. Only a retry tells whether the key exists.
@@ -71,8 +61,9 @@ export const s3RetryStrategy = (
       if (mayPass) last = error;
       if (!mayPass || now() - since >= (isKnown ? knownMs : silentMs)) throw new Error('asked often enough');
       const first = errorType === 'THROTTLING' ? 10 * restMs : restMs;
-      const rest = backoffMs({ firstMs: first, capMs: longestRestMs }, token.count + 1, Math.random());
-      return new Attempts(token.count + 1, rest, since);
+      const count = token.getRetryCount() + 1;
+      const rest = backoffMs({ firstMs: first, capMs: longestRestMs }, count, Math.random());
+      return attempts(count, rest, since);
     },
     recordSuccess: () => {
       isKnown = true;

@@ -1,4 +1,5 @@
 /** Compares this host's server with the primary, and leaves the result for the daemon. */
+
 import { join } from 'node:path';
 import type { BackupOptions } from '../../backup/backups.ts';
 import { holding, readNote, takeLock, unlessTaken, writeNote } from '../../backup/runner/job.ts';
@@ -8,13 +9,12 @@ import { messageOf } from '../../lib/message.ts';
 import { again, poll } from '../../lib/poll.ts';
 import { comparisonFile, decodeComparisonStatus, type Findings, type Scope } from '../../model/comparison.ts';
 import { copiedSecret } from '../../providers/secrets/copy.ts';
+import { memberTls } from '../../services/mysql/accounts/client.ts';
 import { readMarker } from '../../services/mysql/datadir/observe-datadir.ts';
 import { number } from '../../services/mysql/dialect/rows.ts';
 import { observedDialect } from '../../services/mysql/observe.ts';
 import { optionsSchema } from '../../services/mysql/options.ts';
 import { readBasicState } from '../../services/mysql/server-state.ts';
-import { readClientTls } from '../../services/mysql/tls/client.ts';
-import { readOwnCertificate } from '../../tls/member-files.ts';
 import { nothingCompared } from '../report.ts';
 import { withRun } from '../status.ts';
 import { ensureAccess } from './access.ts';
@@ -67,9 +67,7 @@ const openHost = async ({ paths, env, signal }: Order) => {
     const copy = await copiedSecret(place, { name: config.secrets.credentials, keys: ['replication'] }, ctx);
     const credential = (copy ?? (await ports.secrets.bundle(ctx))).credentials['replication'];
     if (credential === undefined) throw new Error('the secret has no key replication');
-    const verified = await readClientTls(files);
-    const tls = verified && { ...verified, ...(await readOwnCertificate(files)) };
-    return { host, port: options.port, credential, tls };
+    return { host, port: options.port, credential, tls: await memberTls(files) };
   };
   return {
     dialect: dialect.name,

@@ -1,10 +1,12 @@
 /** Makes the first data directory of a standby from a dump of its source. */
+
 import { serverKinds } from '../../backup/mysql/full/kinds.ts';
-import { type Progress, spaceOf, tooFull } from '../../backup/mysql/seed/progress.ts';
+import { type Progress, tooFull } from '../../backup/mysql/seed/progress.ts';
 import { versionOf } from '../../backup/mysql/servers/mysql/programs.ts';
 import { adoptSettings, pluginsQuestion } from '../../backup/mysql/servers/server-settings.ts';
 import { readingStart } from '../../backup/mysql/table/definition.ts';
 import { runTool } from '../../backup/runner/tool.ts';
+import { spaceOf } from '../../backup/store/room.ts';
 import { withSession } from '../../host/sql/mysql2.ts';
 import type { Session } from '../../host/sql/port.ts';
 import { messageOf } from '../../lib/message.ts';

@@ -1,12 +1,11 @@
 /** The jobs of `agent cutover`: what each requires, and what it reports. */
 import { withSession } from '../../host/sql/mysql2.ts';
 import { OperatorError } from '../../model/errors.ts';
-import { reloadAgent } from '../../model/remedies.ts';
 import { runsEvents } from '../../services/mysql/contents/scheduler.ts';
 import type { ServerState } from '../../services/mysql/observed.ts';
 import { sortDifferences } from '../accept.ts';
 import { comparisonObjections, forgetComparison, saveComparison, savedComparison } from '../comparison.ts';
-import { type CutoverOptions, requirePrimary } from '../options.ts';
+import { type CutoverOptions, type Outcome, requirePrimary, withoutSourceObjections } from '../options.ts';
 import type { Comparison, CutoverReport, Difference } from '../report.ts';
 import { privilegedWriters, readAccounts } from './accounts.ts';
 import { compare, compareVariables, type Pair } from './compare.ts';
@@ -17,11 +16,7 @@ import { openSides, reachSource, type Sides } from './open.ts';
 import { variablesOn } from './variables.ts';
 import { wayBackTo } from './way-back.ts';
 
-type Job = (
-  options: CutoverOptions,
-  sides: Sides,
-  own: ServerState,
-) => Promise<Omit<CutoverReport, 'schema' | 'action'>>;
+type Job = (options: CutoverOptions, sides: Sides, own: ServerState) => Promise<Outcome>;
 
 const pairOf = (sides: Sides, source: Pair['source']): Pair => ({
   dialect: sides.dialect,
@@ -127,11 +122,7 @@ const toStandby: Job = async ({ goes, overview }, sides, own) => {
   const reasons = [
     ...stallObjections(own),
     ...(await untilSuccessorReady(sides, own.executed)),
-    // An agent without the option would make its server writable after a failover, and so would Orchestrator.
-    ...(overview.withoutSource ?? ['this host']).map((name) => ({
-      because: `the agent of ${name} does not report the option source`,
-      remedy: `set it there, and run ${reloadAgent}`,
-    })),
+    ...withoutSourceObjections(overview),
   ];
   if (reasons.length > 0) return { result: 'refused', reasons };
   if (goes) await demote(sides, own.identity);
@@ -143,14 +134,8 @@ export const runCutover = async (options: CutoverOptions): Promise<CutoverReport
   const sides = await openSides(options);
   const own = await sides.server();
   requirePrimary(overview, !own.readOnly);
-  const job =
-    action === 'cutover'
-      ? isGone
-        ? fromLostSource
-        : fromLiveSource
-      : action === 'demote'
-        ? toStandby
-        : check;
+  const cutover = isGone ? fromLostSource : fromLiveSource;
+  const job = action === 'cutover' ? cutover : action === 'demote' ? toStandby : check;
   const report = await job(options, sides, own);
   if (action !== 'check' && report.result === 'done') await forgetComparison(options);
   return { schema: 'hostkeel/cutover/1', action, ...report };

@@ -2,13 +2,12 @@
 
 import { again, poll } from '../../lib/poll.ts';
 import { OperatorError } from '../../model/errors.ts';
-import { reloadAgent } from '../../model/remedies.ts';
 import type { ServerState, Survey } from '../../services/postgresql/cluster/observed.ts';
 import { showPosition, spansOf } from '../../services/postgresql/cluster/position.ts';
 import { inProtocol } from '../../services/postgresql/cluster/reports.ts';
 import { primaryIn } from '../../services/postgresql/standby/link.ts';
 import type { CutoverOptions } from '../options.ts';
-import { requirePrimary } from '../options.ts';
+import { type Outcome, requirePrimary, withoutSourceObjections } from '../options.ts';
 import type { CutoverReport } from '../report.ts';
 import { positionObjections, successorObjections, writeObjections } from './objections.ts';
 import type { Sides } from './open.ts';
@@ -19,7 +18,6 @@ interface Options extends CutoverOptions {
   readonly wake: () => Promise<unknown>;
 }
 
-type Outcome = Omit<CutoverReport, 'schema' | 'action'>;
 type Job = (options: Options, sides: Sides, own: ServerState) => Promise<Outcome>;
 
 const pollMs = 200;
@@ -105,14 +103,7 @@ const toStandby: Job = async (options, sides, own) => {
     const found = successorObjections(own, await sides.survey(isTelling));
     return found.length === 0 || isLast ? found : again;
   });
-  // An agent without the option would promote its server after a failover.
-  const reasons = [
-    ...unready,
-    ...(overview.withoutSource ?? ['this host']).map((name) => ({
-      because: `the agent of ${name} does not report the option source`,
-      remedy: `set it there, and run ${reloadAgent}`,
-    })),
-  ];
+  const reasons = [...unready, ...withoutSourceObjections(overview)];
   if (reasons.length > 0) return { result: 'refused', reasons };
   if (goes) await carryOut(options, sides, true);
   return { result: goes ? 'done' : 'planned' };

@@ -214,5 +214,5 @@ export const checkUpgrade = async (options: CheckOptions): Promise<CheckReport> 
     withScratch({ scratch: options.scratch ?? own.settings.scratch, volume: restore.like, remedy }, (room) =>
       rehearse(options, restore, own, room),
     );
-  return (await withChosenBackup(newest, check))[1];
+  return withChosenBackup(newest, check);
 };

@@ -1,4 +1,5 @@
 /** Private servers of the new version, on the restored copy. */
+
 import { join } from 'node:path';
 import type { LogKind } from '../../backup/mysql/binlogs/kind.ts';
 import type { DialectName } from '../../backup/mysql/full/manifest.ts';
@@ -12,16 +13,10 @@ import { replayOf } from '../../backup/mysql/servers/mysql/replay.ts';
 import { startMysqlScratch, upgradeMysql } from '../../backup/mysql/servers/mysql/scratch-server.ts';
 import { type OwnServer, writeForServer } from '../../backup/mysql/servers/own-server.ts';
 import { settingsFile } from '../../backup/mysql/servers/server-settings.ts';
+import type { UpgradeStart } from '../../backup/mysql/servers/upgrade.ts';
 import { rm } from '../../host/files/guarded.ts';
 import { runChild } from '../../host/processes/child.ts';
 import type { RunResult } from '../../host/processes/port.ts';
-import type { Sql } from '../../host/sql/port.ts';
-
-interface Start {
-  readonly sql: Sql;
-  readonly signal: AbortSignal;
-  readonly settings: readonly string[];
-}
 
 export interface Version {
   readonly program: string;
@@ -35,9 +30,9 @@ export interface Version {
   ) => Promise<RunResult>;
   readonly upgrade: (directory: string, signal: AbortSignal) => Promise<void>;
   readonly replay: LogKind['replay'];
-  readonly serve: (directory: string, start: Start) => Promise<OwnServer>;
+  readonly serve: (directory: string, start: UpgradeStart) => Promise<OwnServer>;
   /** A server without data, which still has its parser and plugins. */
-  readonly serveEmpty: (start: Start) => Promise<OwnServer>;
+  readonly serveEmpty: (start: UpgradeStart) => Promise<OwnServer>;
 }
 
 /** `work`: an empty directory of the server's user. `prefix`: of `unpackRelease`, or empty for the installed version. */

@@ -11,10 +11,12 @@ import { binlogCatalog, listLogs, readEnd } from './catalog.ts';
 import {
   archiveGapText,
   type Dated,
+  dated,
   mostOlder,
   type Plan,
   planFor,
   type ReplayRoute,
+  type RestorePlanRequest,
   readReplayRoute,
   refuse,
 } from './plan.ts';
@@ -64,21 +66,14 @@ const newestHistory = async (
   incarnationId: IncarnationId,
   signal: AbortSignal,
 ): Promise<History> => {
-  const atOf = ({ id }: Manifest): number => listing.find((one) => one.id === id)?.at ?? 0;
   const last = newest(listing, incarnationId, store.where);
-  const begin = await beginOf(store, { at: atOf(last), manifest: last }, signal);
+  const begin = await beginOf(store, dated(listing, last), signal);
   const own = restorableManifests(listing, incarnationId).own.toReversed();
   return {
-    whole: own.filter((one) => atOf(one) >= begin),
-    before: own.find((one) => atOf(one) < begin),
+    whole: own.filter((one) => dated(listing, one).at >= begin),
+    before: own.find((one) => dated(listing, one).at < begin),
   };
 };
-
-export interface RestorePlanRequest {
-  /** A backup's id or a prefix of it; undefined for the newest backup that leads to the target. */
-  readonly id: string | undefined;
-  readonly incarnationId: IncarnationId;
-}
 
 /** Plans to restore everything that is stored, as `begin: latest` does. */
 const planLatest = async (
@@ -176,8 +171,7 @@ const planThrough = async (
   });
   const tried: Tried[] = [];
   for (const manifest of earlier.slice(0, 1 + mostOlder)) {
-    const at = listing.find((one) => one.id === manifest.id)?.at ?? 0;
-    const way = await readReplayRoute(catalog.store, { at, manifest }, signal);
+    const way = await readReplayRoute(catalog.store, dated(listing, manifest), signal);
     const end = way.steps.findIndex((step) => isIn(step, wanted));
     const steps = way.steps.slice(0, end + 1);
     if (end >= 0) return { manifest, steps, whole: Number.POSITIVE_INFINITY };

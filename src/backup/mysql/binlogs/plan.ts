@@ -34,6 +34,11 @@ export interface Dated {
   readonly manifest: Manifest;
 }
 
+export const dated = (listing: readonly CatalogEntry[], manifest: Manifest): Dated => ({
+  at: listing.find(({ id }) => id === manifest.id)?.at ?? 0,
+  manifest,
+});
+
 /** The archived logs of one incarnation from some time on, and where the last run that archived any has ended. */
 export interface Archive {
   readonly logs: readonly DatedLog[];
@@ -127,13 +132,14 @@ const choose = (
 export const archiveGapText = ({ missing }: ReplayRoute): string =>
   missing === undefined ? '' : `; the next transactions, up to ${showPoint(missing)}, are missing`;
 
-export interface TimeRestoreRequest {
-  /** A backup's id; undefined for the newest backup that ended before `moment`. */
+export interface RestorePlanRequest {
+  /** A backup's id or a prefix of it; undefined for the newest backup that leads to the target. */
   readonly id: string | undefined;
-  /** ms since 1970. */
-  readonly moment: number;
   readonly incarnationId: IncarnationId;
 }
+
+/** `moment`: ms since 1970. */
+type TimeRestoreRequest = RestorePlanRequest & { readonly moment: number };
 
 /** The steps up to `moment`, including the first log that has nothing before it: the replay ends there. */
 const stepsUntil = (steps: readonly Step[], moment: number): readonly Step[] => {
@@ -166,10 +172,7 @@ export const planFor = async (
   signal: AbortSignal,
 ): Promise<Plan> => {
   const manifest = choose(listing, { ...request, where: store.where });
-  const wayOf = (one: Manifest): Promise<ReplayRoute> => {
-    const at = listing.find(({ id }) => id === one.id)?.at ?? 0;
-    return readReplayRoute(store, { at, manifest: one }, signal);
-  };
+  const wayOf = (one: Manifest) => readReplayRoute(store, dated(listing, one), signal);
   const way = await wayOf(manifest);
   const plan = planBy(manifest, way, request.moment);
   if (plan !== undefined) return plan;

@@ -2,6 +2,7 @@
  * Turns restored data into a clone, on a private server without network and without a binary log. The agent moves the data into place
  * only afterwards, so no client, replica or backup sees it before.
  */
+
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -9,10 +10,12 @@ import { ignoreMissing } from '../../../host/files/errors.ts';
 import { rm, stat } from '../../../host/files/guarded.ts';
 import { runChild } from '../../../host/processes/child.ts';
 import type { Sql } from '../../../host/sql/port.ts';
+import { longestMs } from '../../../lib/deadline.ts';
 import { again, poll } from '../../../lib/poll.ts';
 import type { MysqlClone } from '../../../model/clone.ts';
 import type { CloneRecord } from '../../../model/clone-record.ts';
 import { OperatorError } from '../../../model/errors.ts';
+import { askerOf } from '../../../services/mysql/dialect/rows.ts';
 import type { Doing } from '../../backups.ts';
 import type { Found } from '../../clone/origin.ts';
 import type { Task } from '../../clone/task.ts';
@@ -34,9 +37,6 @@ export interface Preparing {
   readonly signal: AbortSignal;
   readonly doing: Doing;
 }
-
-/** The longest that a timer takes. The rebuild of a large table has no limit of its own. */
-const statementMs = 2 ** 31 - 1;
 
 const start = (
   directory: string,
@@ -146,7 +146,7 @@ const renewRedo = async (directory: string, preparing: Preparing): Promise<void>
   const { size } = await stat(join(directory, 'ib_logfile0'));
   const server = await start(directory, preparing, `--innodb-log-file-size=${size + 2 ** 20}`);
   try {
-    await sql.query({ socket: server.socket }, [['SHUTDOWN']], { signal, deadlineMs: statementMs });
+    await sql.query({ socket: server.socket }, [['SHUTDOWN']], { signal, deadlineMs: longestMs });
     await endOf(server);
   } finally {
     await server.stop();
@@ -160,24 +160,15 @@ const recordStatements = (record: CloneRecord): readonly string[] => [
 ];
 
 export const prepareClone = async (directory: string, preparing: Preparing): Promise<void> => {
-  const {
-    dialect,
-    clone: { isRecovery, users },
-    task,
-    sql,
-    signal,
-    doing,
-  } = preparing;
+  const { dialect, task, sql, signal, doing } = preparing;
+  const { isRecovery, users } = preparing.clone;
   doing('detaching the data from its origin');
   // What SET PERSIST has left.
   if (!isRecovery) await rm(join(directory, 'mysqld-auto.cnf'), { force: true });
   const server = await start(directory, preparing);
-  const ask: Ask = async (...statements) => {
-    const texts = statements.map((statement) => [statement]);
-    return (
-      (await sql.query({ socket: server.socket }, texts, { signal, deadlineMs: statementMs })).at(-1) ?? []
-    );
-  };
+  // The rebuild of a large table has no limit of its own.
+  const askAll = askerOf(sql, server.socket, { signal, deadlineMs: longestMs });
+  const ask: Ask = async (...statements) => (await askAll(statements)).at(-1) ?? [];
   try {
     const found = isRecovery ? [] : await detach(ask, dialect, users);
     if (task !== undefined) await runTask(ask, server.socket, task, preparing);

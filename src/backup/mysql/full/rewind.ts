@@ -1,22 +1,22 @@
 /** Plans the data that a rewound cluster begins with. The backups from before earlier rewinds count, so that a rewind can be undone. */
+
 import { beginText } from '../../../config/begin.ts';
 import { showMoment } from '../../../lib/moment.ts';
 import { OperatorError } from '../../../model/errors.ts';
 import { descendsFrom, lineageOf } from '../../../model/rewind.ts';
+import type { RewindRequest } from '../../backups.ts';
 import { binlogCatalog } from '../binlogs/catalog.ts';
 import type { LogKind, Transaction } from '../binlogs/kind.ts';
 import { cutter } from '../binlogs/moment.ts';
-import { type Plan, readReplayRoute } from '../binlogs/plan.ts';
-import { planTo, type RestorePlanRequest } from '../binlogs/plan-to.ts';
+import { type Dated, type Plan, type RestorePlanRequest, readReplayRoute } from '../binlogs/plan.ts';
+import { planTo } from '../binlogs/plan-to.ts';
 import type { Keys } from '../codec/key.ts';
 import type { Zstd } from '../codec/zstd.ts';
-import { type BackupCatalog, type CatalogEntry, type CompleteBackup, pick } from './catalog.ts';
+import { type BackupCatalog, type CatalogEntry, pick } from './catalog.ts';
 import type { IncarnationId } from './manifest.ts';
 import { openBackup } from './open.ts';
 
-export type RewindTo = 'latest' | { readonly moment: number };
-
-type RewindPlanRequest = RestorePlanRequest & { readonly to: RewindTo };
+type RewindPlanRequest = RestorePlanRequest & Pick<RewindRequest, 'to'>;
 
 /** The newest incarnation of this cluster's lineage that has a backup from before the moment; else the present one. */
 const incarnationToRestore = (
@@ -76,7 +76,7 @@ export interface GivenUp {
 /** The archived transactions from `moment` on. Reads the log in which that lies. Undefined if there are none. */
 export const givenUpBy = async (
   { store }: BackupCatalog,
-  backup: CompleteBackup,
+  backup: Dated,
   moment: number,
   options: Keys & { readonly kind: LogKind; readonly zstd: Zstd; readonly signal: AbortSignal },
 ): Promise<GivenUp | undefined> => {

@@ -2,9 +2,11 @@
  * Keeps a backup's data flowing while the target stalls. mariadb-backup copies the redo log through the same stream, and fails
  * when the server has overwritten a part that it could not read in time.
  */
+
 import { constants } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
-import { reserveOf, type Space, spaceOf } from '../seed/progress.ts';
+import { type Space, spaceOf } from '../../store/room.ts';
+import { reserveOf } from '../seed/progress.ts';
 
 /** How long a piece may wait for the target before the data goes to the disk, ms. */
 const patienceMs = 500;

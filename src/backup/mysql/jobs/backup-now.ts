@@ -9,7 +9,7 @@ import { copyNoteFile } from '../../../model/backup-copy.ts';
 import { backupLock } from '../../../model/backup-status.ts';
 import { OperatorError, ProviderError } from '../../../model/errors.ts';
 import { dataVolume } from '../../../model/scratch.ts';
-import type { BackupOptions } from '../../backups.ts';
+import type { BackupOptions, BackupRequest } from '../../backups.ts';
 import { type BackupReport, diskText, showKeep } from '../../report/backup.ts';
 import { holding, takeLock } from '../../runner/job.ts';
 import { roomAt, type ScratchPlace, withScratch } from '../../runner/scratch.ts';
@@ -57,13 +57,7 @@ const unlessDenied = <T>(asked: Promise<T>): Promise<T | undefined> =>
     throw error;
   });
 
-export interface NowOptions extends BackupOptions {
-  /** Allow a backup of the primary. */
-  readonly here: boolean;
-  /** Allow a backup without a key, although the previous one was encrypted. */
-  readonly unencrypted: boolean;
-  readonly onBytes: (bytes: number) => void;
-}
+export type NowOptions = BackupOptions & Pick<BackupRequest, 'here' | 'unencrypted' | 'onBytes'>;
 
 /** MariaDB makes no copy. It only spills what a slow target holds up, and that stays off the data volume. */
 const copyPlaceOf = ({ scratch, server }: Target['settings'], dialect: DialectName): ScratchPlace => ({

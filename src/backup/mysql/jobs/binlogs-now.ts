@@ -180,14 +180,11 @@ const takeLogsLock = (options: BackupOptions): Promise<Lock> =>
 
 export const storeLogs = async (options: BackupOptions): Promise<LogsReport> => {
   const target = await openTarget(options);
-  const lock = await takeLogsLock(options);
-  try {
+  const report = await holding(await takeLogsLock(options), async () => {
     await refuseErrantReplica(target);
-    const report = await archiveNewLogs(target, options.signal, { repairs: true });
-    if (report !== undefined) return report;
-  } finally {
-    lock.release();
-  }
+    return archiveNewLogs(target, options.signal, { repairs: true });
+  });
+  if (report !== undefined) return report;
   throw new OperatorError(
     'refused',
     `${target.catalog.store.where} has no backup of this incarnation of the cluster yet, and binary logs are useless without one`,

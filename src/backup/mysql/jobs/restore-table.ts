@@ -1,10 +1,12 @@
 /** `agent restore --table`: restores a backup beside the primary, and loads some of its tables into the live cluster. */
+
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf } from '../../../lib/message.ts';
 import { OperatorError, WrongHost } from '../../../model/errors.ts';
 import { defaultScratch } from '../../../model/scratch.ts';
+import type { BackupOptions, TablesRequest } from '../../backups.ts';
 import type { BackupReport } from '../../report/backup.ts';
 import { planText } from '../../report/restore-plan.ts';
 import { roomAt } from '../../runner/scratch.ts';
@@ -19,7 +21,6 @@ import { finishByHand } from '../table/swap.ts';
 import { type Transfer, transferTables, type WantedTable } from '../table/transfer.ts';
 import { archiveFirst } from './binlogs-now.ts';
 import {
-  type FetchOptions,
   noLock,
   type RestoreContext,
   refuseArchiveGap,
@@ -30,16 +31,7 @@ import {
 import { planAhead } from './restore-plan.ts';
 import { openTarget, type Target } from './target.ts';
 
-export interface TableOptions extends FetchOptions {
-  /** As they were typed. */
-  readonly tables: readonly string[];
-  /** The other name: of the restored table, or with `replaces` of the live one. */
-  readonly as: string | undefined;
-  readonly replaces: boolean;
-  readonly scratch: string | undefined;
-  /** Only report what would be done. */
-  readonly isDry: boolean;
-}
+export type TableOptions = BackupOptions & TablesRequest;
 
 /** The servers' limit, in characters. */
 const longestName = 64;
@@ -152,7 +144,7 @@ export const restoreTables = async (options: TableOptions): Promise<BackupReport
       directory: shown,
     };
     for (const line of [...planText(plan, manifest), ...tableRequestText(request)]) doing(line);
-    if (isDry) return { plan };
+    if (isDry) return { ...own.chosen, plan };
     const place = { ...restore, finish, sql, cluster, host, scratch, remedy, by: 'person' } as const;
     const restoredTables = await withRestored(place, async (directory, room, signal) => {
       await finish.run(directory, room);
@@ -178,12 +170,7 @@ export const restoreTables = async (options: TableOptions): Promise<BackupReport
     });
     const until = upTo(own.whole, manifest, done.now);
     const [table] = restoredTables;
-    return { plan, restoredTables, ...(table && { table }), ...(until && { until }) };
+    return { ...own.chosen, plan, restoredTables, ...(table && { table }), ...(until && { until }) };
   };
-  const [report, more] = await withChosenBackup(
-    { ...options, isLive: true },
-    restoring,
-    isDry ? noLock : undefined,
-  );
-  return { ...report, ...more };
+  return withChosenBackup({ ...options, isLive: true }, restoring, isDry ? noLock : undefined);
 };

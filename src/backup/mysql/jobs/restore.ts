@@ -1,4 +1,5 @@
 /** `agent backup verify` and `agent restore`: restore a backup into a separate directory, beside whatever runs here. */
+
 import { resolve } from 'node:path';
 import type { Lock } from '../../../host/lock/agent.ts';
 import { messageOf } from '../../../lib/message.ts';
@@ -9,6 +10,7 @@ import { defaultScratch } from '../../../model/scratch.ts';
 import type { BackupOptions } from '../../backups.ts';
 import { type BackupReport, rangesText, type Until } from '../../report/backup.ts';
 import { planText } from '../../report/restore-plan.ts';
+import { holding } from '../../runner/job.ts';
 import { binlogCatalog } from '../binlogs/catalog.ts';
 import { nameOf, type Transaction } from '../binlogs/kind.ts';
 import type { Plan } from '../binlogs/plan.ts';
@@ -48,6 +50,8 @@ export interface FetchOptions extends BackupOptions {
 
 export interface RestoreContext extends Target, Pick<Plan, 'steps' | 'whole' | 'isCut'> {
   readonly listing: readonly CatalogEntry[];
+  /** The report on the chosen backup alone. */
+  readonly chosen: BackupReport;
 }
 
 const backupFor = async (
@@ -89,12 +93,11 @@ export const withChosenBackup = async <T>(
   options: FetchOptions,
   use: (restore: RestoreOptions, own: RestoreContext) => Promise<T>,
   take: (options: FetchOptions) => Promise<Lock> = lockForOperator,
-): Promise<readonly [BackupReport, T]> => {
+): Promise<T> => {
   const { signal, doing } = options;
   const target = await openTarget(options);
   const { settings, catalog, report } = target;
-  const lock = await take(options);
-  try {
+  return holding(await take(options), async () => {
     const listing = await readCatalog(catalog, signal);
     const { manifest, isMore, ...plan } = await preferringUsable(listing, signal, (some) =>
       backupFor(options, target, some),
@@ -108,13 +111,9 @@ export const withChosenBackup = async <T>(
       doing(`it has failed its last verification: ${failed}; agent backup list shows the others`);
     const keys = await keysFor(options, target, [manifest, ...steps.map(({ log }) => log)]);
     const common = { ...keys, catalog, manifest, zstd: await hostZstd(), signal, doing };
-    return [
-      report([lineOf(manifest)]),
-      await use({ ...common, like: settings.server.datadir }, { ...target, ...plan, listing }),
-    ];
-  } finally {
-    lock.release();
-  }
+    const chosen = report([lineOf(manifest)]);
+    return use({ ...common, like: settings.server.datadir }, { ...target, ...plan, listing, chosen });
+  });
 };
 
 export interface VerifyRunOptions extends Omit<FetchOptions, 'by'>, Pick<VerifyOptions, 'remedy' | 'by'> {
@@ -194,10 +193,9 @@ export const runVerification = async (options: VerifyRunOptions): Promise<Backup
     if (own.isCut) throw gapAfterBackup(restore.manifest);
     await publishVerified(restore.manifest, own, signal).catch(onPublishError);
     const until = upTo(own.whole, restore.manifest, done.now);
-    return { tables, ...(until && { until }) };
+    return { ...own.chosen, tables, ...(until && { until }) };
   };
-  const [report, more] = await withChosenBackup(options, verify, by === 'timer' ? noLock : lockForOperator);
-  return { ...report, ...more };
+  return withChosenBackup(options, verify, by === 'timer' ? noLock : lockForOperator);
 };
 
 export interface RestoreToOptions extends FetchOptions {
@@ -292,26 +290,21 @@ export const restoreBackup = async (options: RestoreToOptions): Promise<BackupRe
   const restoring = async (restore: RestoreOptions, own: RestoreContext) => {
     const { done, finish } = replayed(to, restore, own);
     const whole = { ...restore, finish };
-    const reachable = isDry
-      ? await own.incarnationId().then(
-          (incarnationId) => restorable(own.catalog, own.listing, incarnationId, options.signal),
-          () => ({}),
-        )
-      : {};
-    const { ranges }: Pick<BackupReport, 'ranges'> = reachable;
+    const incarnationId = isDry ? await own.incarnationId().catch(() => undefined) : undefined;
+    const ranges =
+      incarnationId && (await restorable(own.catalog, own.listing, incarnationId, options.signal)).ranges;
     for (const line of rangesText(ranges ?? [], styled(false))) doing(line);
     refuseArchiveGap(restore.manifest, own);
     const plan = await planAhead(into, whole, { ...own, to });
     for (const line of planText(plan, restore.manifest)) doing(line);
     if (isDry) {
       await checkRestore(into, whole);
-      return { plan, ...(ranges && { ranges }) };
+      return { ...own.chosen, plan, ...(ranges && { ranges }) };
     }
     await restoreTo(into, whole);
     const until = upTo(own.whole, restore.manifest, done.now);
-    return { plan, directory: into, ...(until && { until }) };
+    return { ...own.chosen, plan, directory: into, ...(until && { until }) };
   };
   // A dry run is no reason to abort a scheduled verification.
-  const [report, more] = await withChosenBackup(options, restoring, isDry ? noLock : lockForOperator);
-  return { ...report, ...more };
+  return withChosenBackup(options, restoring, isDry ? noLock : lockForOperator);
 };

@@ -6,6 +6,7 @@ import type { BackupOptions, RewindRequest } from '../../backups.ts';
 import type { RewindReport } from '../../report/rewind.ts';
 import { checkClusterCanRewind, writeRewindOrder } from '../../rewind-order.ts';
 import { nameOf } from '../binlogs/kind.ts';
+import { dated } from '../binlogs/plan.ts';
 import { hostZstd } from '../codec/zstd.ts';
 import { readCatalog } from '../full/catalog.ts';
 import { serverKinds } from '../full/kinds.ts';
@@ -52,7 +53,7 @@ export const planFor = async (options: RewindOptions): Promise<RewindReport> => 
       remedy: 'the old data is kept beside it: enlarge that disk on all hosts, or run agent rebuild --forget',
     },
   );
-  const backup = { id: manifest.id, at: 0, ...listing.find(({ id }) => id === manifest.id), manifest };
+  const backup = dated(listing, manifest);
   const lost =
     to === 'latest'
       ? undefined

@@ -1,25 +1,16 @@
 /** Writes a copy's progress to a file every second, and aborts the copy before the disk fills up. */
-import { statfs } from 'node:fs/promises';
+
 import { join } from 'node:path';
 import { rename, writeFile } from '../../../host/files/guarded.ts';
 import { messageOf } from '../../../lib/message.ts';
 import { showSize } from '../../../lib/quantity.ts';
 import { type CopyProgress, copyReserve, progressFile } from '../../../model/copy.ts';
 import { OperatorError } from '../../../model/errors.ts';
+import { type Space, spaceOf } from '../../store/room.ts';
 
 const everyMs = 1_000;
 /** Seconds over which the rate is taken. */
 const window = 10;
-
-export interface Space {
-  readonly free: number;
-  readonly total: number;
-}
-
-export const spaceOf = async (path: string): Promise<Space> => {
-  const { bavail, blocks, bsize } = await statfs(path);
-  return { free: bavail * bsize, total: blocks * bsize };
-};
 
 export const reserveOf = ({ total }: Space): number => copyReserve(total);
 

@@ -2,6 +2,7 @@
  * The recipient's side of a MariaDB data copy: fills `data` in a separate directory. It reports `done` only when the data is
  * complete, has its GTID position set, and is on disk. If it ends earlier, no server is started on that data.
  */
+
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
@@ -10,13 +11,14 @@ import { OperatorError } from '../../../model/errors.ts';
 import { makeDirectoryFor } from '../../runner/scratch.ts';
 import { shareHere } from '../../runner/share.ts';
 import { runTool } from '../../runner/tool.ts';
+import { spaceOf } from '../../store/room.ts';
 import { gathered } from '../codec/bytes.ts';
 import { setPosition } from '../servers/mariadb/position.ts';
 import { assertSameSeries, type MariadbPrograms, mariadbPrograms } from '../servers/mariadb/programs.ts';
 import { recoverMariadb } from '../servers/mariadb/recover.ts';
 import { prepareMariadb, removeBackupToolFiles, unpackMariadb } from '../servers/mariadb/restore.ts';
 import { encodeMessage, type Frame, framesIn, pieceBytes } from './frames.ts';
-import { type Progress, spaceOf, tooFull } from './progress.ts';
+import { type Progress, tooFull } from './progress.ts';
 
 export interface TakeInput {
   readonly from: TLSSocket;

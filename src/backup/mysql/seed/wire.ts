@@ -9,7 +9,7 @@ import { OperatorError } from '../../../model/errors.ts';
 
 /** No certificates, and the faster cipher. */
 const terms = { minVersion: 'TLSv1.3', ciphers: 'TLS_AES_128_GCM_SHA256' } as const;
-/** Tells the donor which of its keys is meant. Older donors ignore it, and older recipients name no key. */
+/** Tells the donor which of its keys is meant. */
 const identityOf = (key: string): string => `hostkeel-copy ${copyProof(key, 'identity').slice(0, 16)}`;
 /** Idle timeout, ms. The other side sends several heartbeats in this time. */
 export const copyIdleTimeoutMs = 60_000;

@@ -1,12 +1,12 @@
 /** Counts the tables of a server, and finds the damaged ones with CHECK TABLE. */
+
 import type { Row, Sql } from '../../../host/sql/port.ts';
 import { longestMs } from '../../../lib/deadline.ts';
+import { sqlName } from '../table/definition.ts';
 
 const all = `SELECT table_schema AS s, table_name AS t FROM information_schema.tables
   WHERE table_type IN ('BASE TABLE', 'SYSTEM VERSIONED') AND table_schema NOT IN ('information_schema', 'performance_schema')
   ORDER BY table_schema, table_name`;
-
-const quoted = (name: unknown): string => `\`${String(name).replaceAll('`', '``')}\``;
 
 /**
  * Each table's result ends with a status row. If its engine cannot check it, a note comes before that row or replaces it.
@@ -53,7 +53,7 @@ export const checkTables = async (
   const complaints: string[] = [];
   for (const [done, { s, t }] of tables.entries()) {
     onTable(done, tables.length);
-    const statement = `CHECK TABLE ${quoted(s)}.${quoted(t)}`;
+    const statement = `CHECK TABLE ${sqlName({ schema: String(s), table: String(t) })}`;
     const [rows = []] = await sql.query({ socket }, [[statement]], { signal, deadlineMs: longestMs });
     complaints.push(...complaintsOf(rows));
   }

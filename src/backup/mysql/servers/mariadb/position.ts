@@ -2,6 +2,7 @@
  * Sets the GTID position in copied data. Without it, a copy of a primary starts replicating from the oldest binary log, and
  * loses rows without an error.
  */
+
 import { join } from 'node:path';
 import { readFile, rm } from '../../../../host/files/guarded.ts';
 import { OperatorError } from '../../../../model/errors.ts';
@@ -9,7 +10,8 @@ import { unlessStill } from '../../../runner/unless-still.ts';
 import { runConfined } from '../confined.ts';
 import { notStopped, writeForServer } from '../own-server.ts';
 import { type MariadbPrograms, mariadbPrograms } from './programs.ts';
-import { appliedIn, serverOn } from './recover.ts';
+import { appliedIn } from './recover.ts';
+import { serverOn } from './scratch-server.ts';
 
 const gtid = /^\d+-\d+-\d+$/;
 

@@ -2,13 +2,14 @@
  * Mends what a backup of a busy replica has. Its parallel applier prepares transactions before it is their turn, and no server
  * starts on those without a binary log. The tool also reads the position from the server's memory, which lags behind the commits.
  */
+
 import { join } from 'node:path';
 import { ignoreMissing } from '../../../../host/files/errors.ts';
-import { readFile, rm, stat } from '../../../../host/files/guarded.ts';
+import { readFile, rm } from '../../../../host/files/guarded.ts';
 import { OperatorError } from '../../../../model/errors.ts';
 import { runConfined } from '../confined.ts';
-import { settingsFile } from '../server-settings.ts';
 import { type MariadbPrograms, mariadbPrograms } from './programs.ts';
+import { serverOn } from './scratch-server.ts';
 
 /**
  * Starts a server so that it rolls back what is only prepared, which is not within the backup's position. An application's XA
@@ -26,15 +27,6 @@ const appliedFile = 'mariadb_backup_applied';
 /** The applier commits a row of this table with each transaction. */
 const appliedQuery = `SELECT domain_id, server_id, seq_no FROM mysql.gtid_slave_pos
   WHERE (domain_id, sub_id) IN (SELECT domain_id, MAX(sub_id) FROM mysql.gtid_slave_pos GROUP BY domain_id)`;
-
-/** The start of the command line of a server on prepared files, which runs as their owner. */
-export const serverOn = async (directory: string, server: string): Promise<readonly string[]> => [
-  server,
-  `--defaults-file=${join(directory, settingsFile)}`,
-  ...((await stat(directory)).uid === 0 ? ['--user=root'] : []),
-  `--datadir=${directory}`,
-  `--tmpdir=${directory}`,
-];
 
 /** Runs a server once on prepared files. It exits by itself at the end of its input. */
 export const recoverMariadb = async (

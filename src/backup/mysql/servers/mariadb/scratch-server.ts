@@ -7,6 +7,15 @@ import { type OwnServer, startOwnServer } from '../own-server.ts';
 import { settingsFile } from '../server-settings.ts';
 import { mariadbPrograms } from './programs.ts';
 
+/** The start of the command line of a server on prepared files, which runs as their owner. */
+export const serverOn = async (directory: string, server: string): Promise<readonly string[]> => [
+  server,
+  `--defaults-file=${join(directory, settingsFile)}`,
+  ...((await stat(directory)).uid === 0 ? ['--user=root'] : []),
+  `--datadir=${directory}`,
+  `--tmpdir=${directory}`,
+];
+
 /** `directory`: prepared data. Without `settings`, the server asks for no password. */
 export const startScratch = async (
   directory: string,
@@ -20,15 +29,10 @@ export const startScratch = async (
 ): Promise<OwnServer> => {
   const { sql, signal, prefix = [], settings = ['--skip-grant-tables'] } = options;
   const socket = join(directory, 's.sock');
-  const { uid } = await stat(directory);
   const argv = [
     ...prefix,
     ...(await confinedTo(directory)),
-    mariadbPrograms.server,
-    `--defaults-file=${join(directory, settingsFile)}`,
-    ...(uid === 0 ? ['--user=root'] : []),
-    `--datadir=${directory}`,
-    `--tmpdir=${directory}`,
+    ...(await serverOn(directory, mariadbPrograms.server)),
     `--socket=${socket}`,
     `--pid-file=${socket}.pid`,
     '--skip-networking',

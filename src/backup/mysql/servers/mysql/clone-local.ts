@@ -7,6 +7,7 @@ import { again, poll, repeat } from '../../../../lib/poll.ts';
 import { copiesNothing, copyingTo } from '../../../../model/backup-copy.ts';
 import { OperatorError } from '../../../../model/errors.ts';
 import { encodeText } from '../../../../model/secret.ts';
+import { whileWatched } from '../../../runner/watched.ts';
 
 export interface CloneLocalInput {
   readonly sql: Sql;
@@ -73,16 +74,15 @@ const refusal = (data: string, message: string, cause: unknown): OperatorError =
 /** After a failure, the caller must stop the server's clone with `endClone`. */
 export const cloneLocal = async (input: CloneLocalInput): Promise<void> => {
   const { sql, socket, data, signal } = input;
-  const over = new AbortController();
-  const watching = watch(input, over.signal);
-  const limits = { signal, deadlineMs: longestMs };
+  const clone = `CLONE LOCAL DATA DIRECTORY = '${encodeText(data, 'sql')}'`;
   try {
-    await sql.query({ socket }, [[`CLONE LOCAL DATA DIRECTORY = '${encodeText(data, 'sql')}'`]], limits);
+    await whileWatched(
+      signal,
+      (over) => watch(input, over),
+      () => sql.query({ socket }, [[clone]], { signal, deadlineMs: longestMs }),
+    );
   } catch (error) {
     signal.throwIfAborted();
     throw refusal(data, messageOf(error), error);
-  } finally {
-    over.abort();
-    await watching;
   }
 };

@@ -2,6 +2,7 @@
  * Clones another MySQL server's data into a separate directory. CLONE needs a running local server, so a blank private one
  * is started next to the copy and is gone afterwards. The donor stores nothing on its own disk.
  */
+
 import { join } from 'node:path';
 import type { Row, Sql, SqlEndpoint } from '../../../../host/sql/port.ts';
 import { longestMs } from '../../../../lib/deadline.ts';
@@ -11,7 +12,9 @@ import { encodeSecret, encodeText, type Text } from '../../../../model/secret.ts
 import { metadataLike, mysqlUnit } from '../../../runner/instance-metadata.ts';
 import { shareHere } from '../../../runner/share.ts';
 import { runTool } from '../../../runner/tool.ts';
-import { type Progress, spaceOf, tooFull } from '../../seed/progress.ts';
+import { whileWatched } from '../../../runner/watched.ts';
+import { spaceOf } from '../../../store/room.ts';
+import { type Progress, tooFull } from '../../seed/progress.ts';
 import { asOwnerOf, type OwnServer, startOwnServer } from '../own-server.ts';
 import type { MysqlPrograms } from './programs.ts';
 
@@ -134,25 +137,21 @@ const reasonOf = async ({ sql, from }: CloneInput, socket: string, error: unknow
 export const cloneInto = async (input: CloneInput): Promise<void> => {
   const { sql, signal } = input;
   const server = await startBlank(input);
-  const over = new AbortController();
-  const broken = new AbortController();
-  const report = reporter(input, server.socket);
-  const pace = { everyMs: pollMs, signal: over.signal, isDelayed: true } as const;
-  const watching = repeat(pace, report).catch((error: unknown) => broken.abort(error));
+  const { socket } = server;
+  const report = reporter(input, socket);
+  const watch = (over: AbortSignal) => repeat({ everyMs: pollMs, signal: over, isDelayed: true }, report);
+  const clone = (either: AbortSignal) =>
+    sql
+      .query({ socket }, [statement(input)], { signal: either, deadlineMs: longestMs })
+      .catch(async (error: unknown) => {
+        either.throwIfAborted();
+        throw await reasonOf(input, socket, error);
+      });
   try {
-    const either = AbortSignal.any([signal, broken.signal]);
-    await sql.query({ socket: server.socket }, [statement(input)], { signal: either, deadlineMs: longestMs });
-    over.abort();
-    await watching;
+    await whileWatched(signal, watch, clone);
     // The last second has brought data too. It is all on the disk, so the room no longer counts.
     await report().catch(() => undefined);
-  } catch (error) {
-    signal.throwIfAborted();
-    if (broken.signal.aborted) throw error;
-    throw await reasonOf(input, server.socket, error);
   } finally {
-    over.abort();
-    await watching;
     await server.stop();
   }
 };

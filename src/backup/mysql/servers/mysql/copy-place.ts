@@ -2,6 +2,7 @@
  * Manages the temporary directory for a full copy of the server's data. A note file records it, so that the next backup or
  * the daemon can remove it after a crash.
  */
+
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { isInForce } from '../../../../host/confinement.ts';
@@ -12,14 +13,10 @@ import type { Sql } from '../../../../host/sql/port.ts';
 import { type CopyNote, decodeCopyNote, startTimeIn } from '../../../../model/backup-copy.ts';
 import { OperatorError } from '../../../../model/errors.ts';
 import { leftoversIn } from '../../../runner/scratch.ts';
+import type { ReadInput } from '../../full/kind.ts';
 import { endClone } from './clone-local.ts';
 
-export interface CopyPlace {
-  readonly top: string;
-  /** Tells this host's copies from those of other hosts on a shared disk. */
-  readonly mark: string;
-  readonly note: string;
-}
+export type CopyPlace = ReadInput['copy'];
 
 export interface Copied {
   readonly sql: Sql;

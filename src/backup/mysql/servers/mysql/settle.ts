@@ -1,9 +1,11 @@
 /**
  * Prepares restored MySQL data for a new cluster's first server, or for a new member. The data already holds its GTID set.
  */
+
 import { join } from 'node:path';
 import { rm } from '../../../../host/files/guarded.ts';
 import { OperatorError } from '../../../../model/errors.ts';
+import { askerOf } from '../../../../services/mysql/dialect/rows.ts';
 import { isUpTo, parsePoint } from '../../binlogs/point.ts';
 import type { SettleInput } from '../../full/kind.ts';
 import { endOf } from '../own-server.ts';
@@ -24,12 +26,7 @@ export const settleMysql = async (
 ): Promise<void> => {
   const server = await startMysqlScratch(directory, { sql, signal, programs });
   try {
-    const ask = async (statements: readonly string[]) =>
-      sql.query(
-        server,
-        statements.map((text) => [text]),
-        { signal, deadlineMs: ms },
-      );
+    const ask = askerOf(sql, server.socket, { signal, deadlineMs: ms });
     const [[row = {}] = []] = await ask([question]);
     const wanted = parsePoint(position);
     const found = parsePoint(String(row['executed']));

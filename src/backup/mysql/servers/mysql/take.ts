@@ -2,11 +2,13 @@
  * Runs a whole MySQL clone in a separate directory. `data` in it is valid only once `takeClone` has resolved. If the
  * clone is interrupted, no server is started on it, and the next attempt begins with an empty directory.
  */
+
 import { join } from 'node:path';
 import { rm } from '../../../../host/files/guarded.ts';
 import { makeDirectoryFor } from '../../../runner/scratch.ts';
 import { runTool } from '../../../runner/tool.ts';
-import { spaceOf, tooFull } from '../../seed/progress.ts';
+import { spaceOf } from '../../../store/room.ts';
+import { tooFull } from '../../seed/progress.ts';
 import { type CloneInput, cloneInto } from './clone.ts';
 import { askDonor } from './donor.ts';
 import { openOnce } from './open.ts';
