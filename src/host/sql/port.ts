@@ -52,3 +52,16 @@ export interface Session {
   /** Each row's values as the server sends them. It reads no faster than the caller. */
   readonly stream: (query: string) => AsyncIterable<readonly (Buffer | null)[]>;
 }
+
+/** Runs statements on one connection, and returns the rows of each. One that fails with an error in `harmless` has none. */
+export type Ask = (statements: readonly string[], harmless?: readonly number[]) => ReturnType<Sql['query']>;
+
+export const askerOf =
+  (sql: Sql, socket: string, ctx: CallContext): Ask =>
+  (statements, harmless) =>
+    sql.query(
+      { socket },
+      statements.map((statement) => [statement]),
+      ctx,
+      harmless,
+    );

@@ -2,8 +2,9 @@
  * Finds the status of events that changed after the former primary's last note, which is up to a cycle old. A replica
  * remembers a position in its own binary log at which it knew all events. Once promoted, it reads on from there.
  */
+import type { Ask } from '../../../host/sql/port.ts';
 import { ProviderError } from '../../../model/errors.ts';
-import { type Ask, number, text } from '../dialect/rows.ts';
+import { number, text } from '../dialect/rows.ts';
 import type { ServerState } from '../observed.ts';
 import { afterChanges, type EventChange, eventChange, eventKey, type Statuses } from './event-changes.ts';
 import type { EventsState, ScheduledEvent } from './observed.ts';

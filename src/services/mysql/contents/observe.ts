@@ -2,11 +2,12 @@
 
 import type { ServicePorts } from '../../../engine/profile/profile.ts';
 import type { Files } from '../../../host/files/port.ts';
+import { type Ask, askerOf } from '../../../host/sql/port.ts';
 import type { CallContext } from '../../../model/call.ts';
 import { within } from '../../common/observe.ts';
 import { perServer } from '../../common/per-server.ts';
 import type { Dialect } from '../dialect/dialect.ts';
-import { type Ask, askerOf, column, number, text } from '../dialect/rows.ts';
+import { column, number, text } from '../dialect/rows.ts';
 import type { Observed, ServerState } from '../observed.ts';
 import type { Input, MysqlOptions } from '../options.ts';
 import { configuredIn } from '../settings/configured.ts';

@@ -1,7 +1,6 @@
 /** Reads columns of query results. Servers differ in how they write booleans and in the case of names. Pure. */
 
-import type { Row, Sql } from '../../../host/sql/port.ts';
-import type { CallContext } from '../../../model/call.ts';
+import type { Row } from '../../../host/sql/port.ts';
 import { meansWritable } from '../../../model/read-only.ts';
 import type { ThreadState } from '../observed.ts';
 
@@ -42,16 +41,3 @@ const ownAccount =
 /** `'user'@'host'` as information_schema writes it, without the accounts that a server needs itself. */
 export const nonSystemAccounts = (grantees: readonly string[]): readonly string[] =>
   [...new Set(grantees)].filter((g) => !ownAccount.test(g)).toSorted();
-
-/** Runs statements on one connection, and returns the rows of each. One that fails with an error in `harmless` has none. */
-export type Ask = (statements: readonly string[], harmless?: readonly number[]) => ReturnType<Sql['query']>;
-
-export const askerOf =
-  (sql: Sql, socket: string, ctx: CallContext): Ask =>
-  (statements, harmless) =>
-    sql.query(
-      { socket },
-      statements.map((statement) => [statement]),
-      ctx,
-      harmless,
-    );

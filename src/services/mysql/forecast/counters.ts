@@ -2,11 +2,11 @@
  * Reads AUTO_INCREMENT counters and MariaDB's sequences. A server has to open a table for that, so only a slice of the tables is
  * read, and those that are open anyway: a table that is being written is among them.
  */
-import type { Row, Sql } from '../../../host/sql/port.ts';
+import { askerOf, type Row, type Sql } from '../../../host/sql/port.ts';
 import type { CallContext } from '../../../model/call.ts';
 import type { KeyedCounter, Slice } from '../../common/forecast/survey.ts';
 import { qualified } from '../contents/names.ts';
-import { askerOf, flag, number, text } from '../dialect/rows.ts';
+import { flag, number, text } from '../dialect/rows.ts';
 import type { DialectName } from '../observed.ts';
 import { autoIncrementOf, type Column, sequenceOf, type Table } from './counter-end.ts';
 import { readForeignKeys } from './foreign-keys.ts';

@@ -1,13 +1,13 @@
 /** Reads the outlook of this host's server. It opens none of the applications' tables, and reads no statement's text. */
 
-import type { Row, Sql } from '../../../host/sql/port.ts';
+import { type Ask, askerOf, type Row, type Sql } from '../../../host/sql/port.ts';
 import type { CallContext } from '../../../model/call.ts';
 import { withTransactions } from '../../../model/open-transactions.ts';
 import { processlist, processlistByAddress } from '../../../model/processlist.ts';
 import { meansWritable } from '../../../model/read-only.ts';
 import { recover, xidOf } from '../../../model/xa.ts';
 import { type Limits, mostNamed } from '../../common/forecast/limits.ts';
-import { type Ask, askerOf, column, number, text } from '../dialect/rows.ts';
+import { column, number, text } from '../dialect/rows.ts';
 import type { DialectName } from '../observed.ts';
 import type { OpenTransaction, Outlook } from './outlook.ts';
 

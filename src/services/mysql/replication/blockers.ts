@@ -6,7 +6,7 @@
 import { highestClaim } from '../../../cluster/record/epochs.ts';
 import type { BaseFacts, ServicePorts } from '../../../engine/profile/profile.ts';
 import { sessionsNote } from '../../../failover/switchover/sessions.ts';
-import type { Row } from '../../../host/sql/port.ts';
+import { type Ask, askerOf, type Row } from '../../../host/sql/port.ts';
 import type { CallContext } from '../../../model/call.ts';
 import { withTransactions } from '../../../model/open-transactions.ts';
 import { processlist } from '../../../model/processlist.ts';
@@ -14,7 +14,7 @@ import { lastKnown } from '../../../model/reading.ts';
 import { pauseInForce } from '../../../model/state.ts';
 import { caughtUpSeconds, stallSeconds } from '../../../model/switchover.ts';
 import { quoteName } from '../contents/names.ts';
-import { type Ask, askerOf, number, text } from '../dialect/rows.ts';
+import { number, text } from '../dialect/rows.ts';
 import type { Blockers, Blocking, DialectName, ReplicationState } from '../observed.ts';
 
 type Found = Omit<Blockers, 'inquiry'>;

@@ -4,8 +4,8 @@
 
 import { join } from 'node:path';
 import { rm } from '../../../../host/files/guarded.ts';
+import { askerOf } from '../../../../host/sql/port.ts';
 import { OperatorError } from '../../../../model/errors.ts';
-import { askerOf } from '../../../../services/mysql/dialect/rows.ts';
 import { isUpTo, parsePoint } from '../../binlogs/point.ts';
 import type { SettleInput } from '../../full/kind.ts';
 import { endOf } from '../own-server.ts';
