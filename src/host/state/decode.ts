@@ -1,108 +1,65 @@
 /** Decodes state.json. It is validated by hand, because `agent stages` reads it and does not load zod. */
 import { isFields, parseJson } from '../../lib/json.ts';
+import {
+  absentOr,
+  areTexts,
+  having,
+  isBoolean,
+  isNumber,
+  isText,
+  listOf,
+  oneOf,
+  recordOf,
+} from '../../lib/shape.ts';
 import { OperatorError } from '../../model/errors.ts';
 import type { AgentState } from '../../model/state.ts';
 
-const isInstant = (value: unknown): boolean =>
-  isFields(value) && typeof value['wall'] === 'number' && typeof value['mono'] === 'number';
+const isUnitTrial = having({ cold: isText, hot: isText, started: isBoolean, restarts: isNumber });
 
-const entriesAre = (value: unknown, check: (entry: unknown) => boolean): boolean =>
-  isFields(value) && Object.values(value).every(check);
+const isStage = having({
+  result: oneOf('completed', 'failed', 'waiting', 'skipped'),
+  reason: isText,
+  at: isNumber,
+  failures: isNumber,
+  changed: areTexts,
+  trial: absentOr(having({ since: isNumber, units: recordOf(isUnitTrial) })),
+});
 
-const isLoaded = (value: unknown): boolean =>
-  isFields(value) && ['cold', 'hot', 'invocation'].every((key) => typeof value[key] === 'string');
+const isNode = having({ name: isText, service: isText, dependsOn: areTexts });
+const isWork = having({ ms: isNumber, running: absentOr(having({ step: isText, since: isNumber })) });
+const isInstant = having({ wall: isNumber, mono: isNumber });
+const isVoterList = having({
+  number: isNumber,
+  members: listOf(having({ instance: isText, address: isText })),
+});
+const isEffect = having({ at: isNumber, result: oneOf('done', 'failed') });
 
-const results = ['completed', 'failed', 'waiting', 'skipped'];
+const isService = having({
+  dependsOn: areTexts,
+  units: areTexts,
+  files: areTexts,
+  folders: areTexts,
+  found: areTexts,
+  data: listOf(having({ path: isText })),
+});
 
-const optional = (value: unknown, check: (value: unknown) => boolean): boolean =>
-  value === undefined || check(value);
-
-const isUnitTrial = (value: unknown): boolean =>
-  isFields(value) &&
-  typeof value['cold'] === 'string' &&
-  typeof value['hot'] === 'string' &&
-  typeof value['started'] === 'boolean' &&
-  typeof value['restarts'] === 'number';
-
-const isTrial = (value: unknown): boolean =>
-  isFields(value) && typeof value['since'] === 'number' && entriesAre(value['units'], isUnitTrial);
-
-const isStage = (value: unknown): boolean =>
-  isFields(value) &&
-  results.includes(String(value['result'])) &&
-  typeof value['reason'] === 'string' &&
-  typeof value['at'] === 'number' &&
-  typeof value['failures'] === 'number' &&
-  isTexts(value['changed']) &&
-  optional(value['trial'], isTrial);
-
-const isTexts = (value: unknown): boolean =>
-  Array.isArray(value) && value.every((text) => typeof text === 'string');
-
-const isNode = (value: unknown): boolean =>
-  isFields(value) && isTexts([value['name'], value['service']]) && isTexts(value['dependsOn']);
-
-const isWork = (value: unknown): boolean =>
-  isFields(value) &&
-  typeof value['ms'] === 'number' &&
-  optional(value['running'], (v) => isFields(v) && isTexts([v['step']]) && typeof v['since'] === 'number');
-
-const isMembers = (value: unknown): boolean =>
-  isFields(value) && value['kind'] === 'known' && isInstant(value['at']) && isFields(value['value']);
-
-const isVoter = (value: unknown): boolean =>
-  isFields(value) && typeof value['instance'] === 'string' && typeof value['address'] === 'string';
-
-const isVoters = (value: unknown): boolean => {
-  if (!isFields(value) || typeof value['incarnation'] !== 'string' || !isFields(value['entry'])) return false;
-  const { number, members } = value['entry'];
-  return typeof number === 'number' && Array.isArray(members) && members.every(isVoter);
-};
-
-const isEffect = (value: unknown): boolean =>
-  isFields(value) && typeof value['at'] === 'number' && ['done', 'failed'].includes(String(value['result']));
-
-const isEffects = (value: unknown): boolean =>
-  isFields(value) &&
-  typeof value['incarnation'] === 'string' &&
-  entriesAre(value['epochs'], (epoch) => entriesAre(epoch, isEffect));
-
-const isClosed = (value: unknown): boolean =>
-  isFields(value) &&
-  typeof value['incarnation'] === 'string' &&
-  Array.isArray(value['epochs']) &&
-  value['epochs'].every((epoch) => typeof epoch === 'number');
-
-const isService = (value: unknown): boolean =>
-  isFields(value) &&
-  ['dependsOn', 'units', 'files', 'folders', 'found'].every((key) => isTexts(value[key])) &&
-  Array.isArray(value['data']) &&
-  value['data'].every((place) => isFields(place) && typeof place['path'] === 'string');
-
-/** The name of the first invalid field, or undefined. */
-const problem = (value: { readonly [key: string]: unknown }): string | undefined => {
-  const checks: readonly (readonly [string, boolean])[] = [
-    ['loaded', entriesAre(value['loaded'], isLoaded)],
-    ['stages', entriesAre(value['stages'], isStage)],
-    [
-      'owner',
-      optional(value['owner'], (v) => isFields(v) && isTexts([v['config']]) && isTexts(v['services'])),
-    ],
-    ['graph', optional(value['graph'], (v) => Array.isArray(v) && v.every(isNode))],
-    ['work', optional(value['work'], (v) => entriesAre(v, isWork))],
-    ['notes', entriesAre(value['notes'], isFields)],
-    ['members', optional(value['members'], isMembers)],
-    ['acknowledged', optional(value['acknowledged'], (v) => isFields(v) && typeof v['epoch'] === 'number')],
-    ['closed', optional(value['closed'], isClosed)],
-    ['recordRead', optional(value['recordRead'], (v) => isFields(v) && typeof v['incarnation'] === 'string')],
-    ['voters', optional(value['voters'], isVoters)],
-    ['holders', optional(value['holders'], isTexts)],
-    ['services', optional(value['services'], (v) => entriesAre(v, isService))],
-    ['effects', optional(value['effects'], isEffects)],
-    ['pause', optional(value['pause'], (v) => isFields(v) && typeof v['since'] === 'number')],
-    ['drain', optional(value['drain'], (v) => isFields(v) && typeof v['until'] === 'number')],
-  ];
-  return checks.find(([, fine]) => !fine)?.[0];
+const fields = {
+  loaded: recordOf(having({ cold: isText, hot: isText, invocation: isText })),
+  stages: recordOf(isStage),
+  owner: absentOr(having({ config: isText, services: areTexts })),
+  graph: absentOr(listOf(isNode)),
+  work: absentOr(recordOf(isWork)),
+  notes: recordOf(isFields),
+  members: absentOr(having({ kind: oneOf('known'), at: isInstant, value: isFields })),
+  acknowledged: absentOr(having({ epoch: isNumber })),
+  closed: absentOr(having({ incarnation: isText, epochs: listOf(isNumber) })),
+  recordRead: absentOr(having({ incarnation: isText })),
+  voters: absentOr(having({ incarnation: isText, entry: isVoterList })),
+  holders: absentOr(areTexts),
+  services: absentOr(recordOf(isService)),
+  effects: absentOr(having({ incarnation: isText, epochs: recordOf(recordOf(isEffect)) })),
+  pause: absentOr(having({ since: isNumber })),
+  drain: absentOr(having({ until: isNumber })),
 };
 
 /** The state, or why the text is unusable. A `newer` file is left unchanged, and the agent does not act on it. */
@@ -115,7 +72,7 @@ export const decodeState = (text: string): Decoded => {
   const value = parseJson(text);
   if (!isFields(value)) return { kind: 'broken', because: 'it is not a JSON object' };
   if (value['v'] !== 1) return { kind: 'newer', version: String(value['v']) };
-  const wrong = problem(value);
+  const wrong = Object.entries(fields).find(([name, check]) => !check(value[name]))?.[0];
   if (wrong !== undefined) return { kind: 'broken', because: `${wrong} has an invalid format` };
   return { kind: 'state', state: value as unknown as AgentState };
 };
