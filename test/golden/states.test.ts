@@ -2,7 +2,7 @@ import { describe, it } from 'vitest';
 import { plain } from '../../src/lib/style.ts';
 import { exitCodes } from '../../src/model/errors.ts';
 import type { Overview } from '../../src/model/overview.ts';
-import { failoverVerdict, overviewExit, overviewSamples } from '../../src/status/overview/health.ts';
+import { failoverVerdict, overviewSamples } from '../../src/status/overview/health.ts';
 import { checkExit, checkReport } from '../../src/status/reports/check.ts';
 import { metricsText } from '../../src/status/reports/metrics.ts';
 import { statusOverviewText } from '../../src/status/reports/status-text.ts';
@@ -28,7 +28,7 @@ const check = (overview: Overview): string => {
 const expectState = (name: string, overview: Overview, more: string): void =>
   expectGolden(
     `states/${name}`,
-    exitCodes[overviewExit(overview)].code,
+    exitCodes[checkExit(overview)].code,
     'txt',
     `${status(overview)}\n${more}${metrics(overview)}`,
   );

@@ -4,7 +4,7 @@ import { readVitals } from '../../host/vitals/read.ts';
 import { repeat } from '../../lib/poll.ts';
 import { styled } from '../../lib/style.ts';
 import { type Exit, OperatorError } from '../../model/errors.ts';
-import { overviewExit } from '../../status/overview/health.ts';
+import { checkExit } from '../../status/reports/check.ts';
 import { overviewWith, statusWith } from '../../status/reports/on-disk.ts';
 import { besideHealth } from '../../status/reports/sentence.ts';
 import type { StatusReport } from '../../status/reports/status.ts';
@@ -53,7 +53,7 @@ const show = async (ctx: CommandContext): Promise<Exit> => {
     report,
     () => statusOverviewText(overview, host, style) + details + (vitals ? vitalsText(vitals) : ''),
   );
-  return overviewExit(overview);
+  return checkExit(overview);
 };
 
 /** Drawn in one write, so that nothing flickers. An agent that restarts is shown as that, and waited for. */

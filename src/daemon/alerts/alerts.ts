@@ -6,17 +6,17 @@ import type { Warning } from '../../model/overview.ts';
 import { docPage, reloadAgent } from '../../model/remedies.ts';
 import type { Alert } from '../../status/alerts/log.ts';
 import type { ChannelReport, NotifyReport } from '../../status/alerts/messages.ts';
-import type { Sample } from '../../status/reports/metrics.ts';
+import { gauge, type Sample } from '../../status/reports/metrics.ts';
 import type { View } from '../http/view-port.ts';
 import type { Notifier } from './notifier.ts';
 import type { AlertsDeps } from './start.ts';
 
-const pendingSample = (channels: readonly ChannelReport[]): Sample => ({
-  name: 'notifications_pending',
-  help: 'Number of notifications that no host is known to have delivered. Absent without notify.',
-  type: 'gauge',
-  values: channels.map(({ channel, pending }) => ({ labels: { channel }, value: pending })),
-});
+const pendingSample = (channels: readonly ChannelReport[]): Sample =>
+  gauge(
+    'notifications_pending',
+    'Number of notifications that no host is known to have delivered. Absent without notify.',
+    channels.map(({ channel, pending }) => ({ labels: { channel }, value: pending })),
+  );
 
 const warningsOf = ({ channel, failure }: ChannelReport): readonly Warning[] =>
   failure

@@ -9,16 +9,14 @@ import type { ClusterPause } from '../../model/roles.ts';
 import { pauseInForce } from '../../model/state.ts';
 import type { Instant } from '../../model/time.ts';
 import type { ImageReport } from '../../status/reports/image.ts';
-import { measureSamples, type Sample, stageCodes, verdictSample } from '../../status/reports/metrics.ts';
-
-const gauge = (name: string, help: string, value: number): Sample => ({
-  name,
-  help,
-  type: 'gauge',
-  values: [{ value }],
-});
-
-const seconds = (ms: number): number => Math.round(ms) / 1000;
+import {
+  gauge,
+  measureSamples,
+  type Sample,
+  seconds,
+  stageCodes,
+  verdictSample,
+} from '../../status/reports/metrics.ts';
 
 /** Age of the last complete reading, s; −1 if there was none. */
 const ageOf = (reading: Parameters<typeof lastKnown>[0], now: Instant): number => {
@@ -27,21 +25,16 @@ const ageOf = (reading: Parameters<typeof lastKnown>[0], now: Instant): number =
 };
 
 const ofClusterPause = (pause: ClusterPause | undefined): readonly Sample[] => [
-  {
-    name: 'cluster_paused',
-    help: '1 while automatic recovery is paused for the whole cluster. The label "by" names who paused it.',
-    type: 'gauge',
-    values: [pause === undefined ? { value: 0 } : { labels: { by: pause.by }, value: 1 }],
-  },
-  ...(pause === undefined
-    ? []
-    : [
-        gauge(
-          'cluster_pause_end_timestamp_seconds',
-          'Unix time at which the cluster pause expires. Absent without a pause.',
-          seconds(Date.parse(pause.until)),
-        ),
-      ]),
+  gauge(
+    'cluster_paused',
+    '1 while automatic recovery is paused for the whole cluster. The label "by" names who paused it.',
+    [pause === undefined ? { value: 0 } : { labels: { by: pause.by }, value: 1 }],
+  ),
+  gauge(
+    'cluster_pause_end_timestamp_seconds',
+    'Unix time at which the cluster pause expires. Absent without a pause.',
+    pause && seconds(Date.parse(pause.until)),
+  ),
 ];
 
 const ofSnapshot = (snapshot: Snapshot, now: Instant): readonly Sample[] => {
@@ -85,21 +78,19 @@ const ofSnapshot = (snapshot: Snapshot, now: Instant): readonly Sample[] => {
       pauseInForce(facts.state.pause, now) === undefined ? 0 : 1,
     ),
     ...ofClusterPause(clusterPause(facts.roles, now)),
-    {
-      name: 'reading_age_seconds',
-      help: 'Time since each source (identity, members, secrets, roles) was last read successfully; -1 if never.',
-      type: 'gauge',
-      values: (['identity', 'members', 'secrets', 'roles'] as const).map((what) => ({
+    gauge(
+      'reading_age_seconds',
+      'Time since each source (identity, members, secrets, roles) was last read successfully; -1 if never.',
+      (['identity', 'members', 'secrets', 'roles'] as const).map((what) => ({
         labels: { reading: what },
         value: ageOf(facts[what], now),
       })),
-    },
-    {
-      name: 'stage_state',
-      help: 'Result of each stage in the last cycle: 0 completed, 1 skipped, 2 waiting, 3 failed.',
-      type: 'gauge',
-      values: outcome.stages.map((s) => ({ labels: { stage: s.name }, value: stageCodes[s.result] })),
-    },
+    ),
+    gauge(
+      'stage_state',
+      'Result of each stage in the last cycle: 0 completed, 1 skipped, 2 waiting, 3 failed.',
+      outcome.stages.map((s) => ({ labels: { stage: s.name }, value: stageCodes[s.result] })),
+    ),
     verdictSample(snapshot.verdicts),
     ...measureSamples(snapshot.verdicts),
   ];
@@ -111,63 +102,36 @@ export const roleSamples = (facts: Facts | undefined, poll: Guard['lastPoll']): 
   const record = lastKnown(facts.roles)?.value;
   const failover = record && lastFailover(record);
   return [
-    {
-      name: 'writable',
-      help: "1 if this host's replicated database is writable, 0 if it is read-only. Absent while it does not answer.",
-      type: 'gauge',
-      values: Object.entries(facts.writability ?? {}).map(([service, { open }]) => ({
+    gauge(
+      'writable',
+      "1 if this host's replicated database is writable, 0 if it is read-only. Absent while it does not answer.",
+      Object.entries(facts.writability ?? {}).map(([service, { open }]) => ({
         labels: { service },
         value: Number(poll?.service === service && poll.mono > facts.at.mono ? poll.open : open),
       })),
-    },
-    {
-      name: 'cluster_last_failover_timestamp_seconds',
-      help: 'Unix time at which another host last became the primary without a switchover. Absent if none has.',
-      type: 'gauge',
-      values: failover === undefined ? [] : [{ value: seconds(Date.parse(failover.at)) }],
-    },
+    ),
+    gauge(
+      'cluster_last_failover_timestamp_seconds',
+      'Unix time at which another host last became the primary without a switchover. Absent if none has.',
+      failover && seconds(Date.parse(failover.at)),
+    ),
   ];
 };
 
-export const imageSamples = (found: ImageReport | undefined): readonly Sample[] =>
-  found === undefined
-    ? []
-    : [
-        {
-          name: 'image_differences',
-          help: 'Number of differences between this host and its machine image, found at boot.',
-          type: 'gauge',
-          values: [{ labels: { image: found.image }, value: found.findings.length }],
-        },
-      ];
-
-export const imageAgeSamples = (builtAt: number | undefined): readonly Sample[] =>
-  builtAt === undefined
-    ? []
-    : [
-        {
-          name: 'image_built_timestamp_seconds',
-          help: "Unix time at which this host's machine image was built. Absent without a record of that.",
-          type: 'gauge',
-          values: [{ value: seconds(builtAt) }],
-        },
-      ];
-
-const ofGuard = ({ remainingMs, longestPauseMs }: Pick<Guard, 'remainingMs' | 'longestPauseMs'>) => [
+export const imageSamples = (
+  found: ImageReport | undefined,
+  builtAt: number | undefined,
+): readonly Sample[] => [
   gauge(
-    'longest_pause_seconds',
-    'Longest stall of the agent process since it started.',
-    seconds(longestPauseMs),
+    'image_differences',
+    'Number of differences between this host and its machine image, found at boot.',
+    found && [{ labels: { image: found.image }, value: found.findings.length }],
   ),
-  ...(remainingMs === undefined
-    ? []
-    : [
-        gauge(
-          'lease_seconds',
-          "Time left on the primary's lease; negative once it has expired. Absent on a host without a lease.",
-          seconds(remainingMs),
-        ),
-      ]),
+  gauge(
+    'image_built_timestamp_seconds',
+    "Unix time at which this host's machine image was built. Absent without a record of that.",
+    builtAt === undefined ? undefined : seconds(builtAt),
+  ),
 ];
 
 export const daemonSamples = (
@@ -187,6 +151,15 @@ export const daemonSamples = (
     '1 while the configuration on disk is refused and an older one is in force.',
     board.refused === undefined ? 0 : 1,
   ),
-  ...(guard === undefined ? [] : ofGuard(guard)),
+  gauge(
+    'longest_pause_seconds',
+    'Longest stall of the agent process since it started.',
+    guard && seconds(guard.longestPauseMs),
+  ),
+  gauge(
+    'lease_seconds',
+    "Time left on the primary's lease; negative once it has expired. Absent on a host without a lease.",
+    guard?.remainingMs === undefined ? undefined : seconds(guard.remainingMs),
+  ),
   ...(board.latest === undefined ? [] : ofSnapshot(board.latest, now)),
 ];

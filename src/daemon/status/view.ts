@@ -25,7 +25,7 @@ import type { ConfigurationWatch } from '../rollout/watch.ts';
 import type { VolumeWatch } from '../volumes/watch.ts';
 import { ArbiterProbe, aboutOf, RestartProbe, reasonsOf } from './health-summary.ts';
 import { appliedKeys } from './keys.ts';
-import { daemonSamples, imageAgeSamples, imageSamples, roleSamples } from './metrics.ts';
+import { daemonSamples, imageSamples, roleSamples } from './metrics.ts';
 import { ServingCache } from './serving.ts';
 
 export interface ViewDeps extends Parts<'clock' | 'board'> {
@@ -194,8 +194,7 @@ export const viewOf = (deps: ViewDeps): OwnView => {
     metrics: () => [
       ...daemonSamples(deps.board, deps.clock.now(), deps.guard),
       ...roleSamples(deps.agent.facts, deps.guard?.lastPoll),
-      ...imageSamples(deps.image?.()),
-      ...imageAgeSamples(deps.imageBuiltAt),
+      ...imageSamples(deps.image?.(), deps.imageBuiltAt),
     ],
   };
 };

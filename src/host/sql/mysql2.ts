@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { addAbortSignal } from 'node:stream';
 import type { Connection as CallbackConnection } from 'mysql2';
 import type { Connection, ConnectionOptions, TypeCastField } from 'mysql2/promise';
-import { DeadlineExceeded, withDeadline } from '../../lib/deadline.ts';
+import { DeadlineExceeded, longestMs, withDeadline } from '../../lib/deadline.ts';
 import { adminClientAddress, adminLoginPath, adminUser, parseAdminLogin } from '../../model/admin-port.ts';
 import type { CallContext } from '../../model/call.ts';
 import { hasFault, ProviderError } from '../../model/errors.ts';
@@ -211,8 +211,6 @@ export const mysql2Sql = (
   },
 });
 
-const longestTimerMs = 2 ** 31 - 1;
-
 /** For commands. Only the login has a deadline. */
 export const withSession = async <T>(
   endpoint: SqlEndpoint,
@@ -224,7 +222,7 @@ export const withSession = async <T>(
   const ask: Session['ask'] = async (...statements) => {
     let rows: readonly Row[] = [];
     for (const statement of statements)
-      rows = await withDeadline({ signal, deadlineMs: longestTimerMs }, () =>
+      rows = await withDeadline({ signal, deadlineMs: longestMs }, () =>
         one(connection, endpoint, typeof statement === 'string' ? [statement] : statement),
       );
     return rows;

@@ -1,11 +1,7 @@
-/** The overview for programs: as an exit code, as a check's verdict, as metrics. Pure. */
-import type { Exit } from '../../model/errors.ts';
+/** The overview for programs: as a check's verdict, and as metrics. Pure. */
 import type { Overview, OverviewService } from '../../model/overview.ts';
 import type { Outcome, Verdict } from '../../model/verdict.ts';
-import { outcomeCodes, type Sample } from '../reports/metrics.ts';
-
-export const overviewExit = ({ outcome }: Overview): Exit =>
-  (({ pass: 'ok', degraded: 'failed', fail: 'failed', unknown: 'unknown' }) as const)[outcome];
+import { gauge, outcomeCodes, type Sample } from '../reports/metrics.ts';
 
 const replicasOf = ({ members }: Overview) => members.filter(({ parts }) => parts[0]?.role === 'replica');
 
@@ -37,21 +33,13 @@ export const failoverVerdict = (service: string, overview: Overview, durationMs:
   };
 };
 
-const gauge = (name: string, help: string, value: number): Sample => ({
-  name,
-  help,
-  type: 'gauge',
-  values: [{ value }],
-});
-
 const serviceSamples = ({ services = [] }: Overview): readonly Sample[] => {
-  const each = (name: string, help: string, value: (service: OverviewService) => number): Sample => ({
-    name,
-    help,
-    type: 'gauge',
-    values: services.map((service) => ({ labels: { service: service.name }, value: value(service) })),
-  });
-  if (services.length === 0) return [];
+  const each = (name: string, help: string, value: (service: OverviewService) => number): Sample =>
+    gauge(
+      name,
+      help,
+      services.map((service) => ({ labels: { service: service.name }, value: value(service) })),
+    );
   return [
     each(
       'service_health',
@@ -84,33 +72,13 @@ const durabilitySamples = ({ durability }: Overview): readonly Sample[] => {
       commitsWait === false ? 0 : 1,
     ),
     gauge('cluster_replicas_acknowledging', 'Replicas that are known to acknowledge commits.', acknowledging),
-    ...(witnesses === undefined
-      ? []
-      : [
-          gauge(
-            'cluster_witnesses',
-            'Replicas that are known to hold every commit that they acknowledged.',
-            witnesses,
-          ),
-        ]),
+    gauge(
+      'cluster_witnesses',
+      'Replicas that are known to hold every commit that they acknowledged.',
+      witnesses,
+    ),
   ];
 };
-
-const backlogSamples = ({ backlog }: Overview): readonly Sample[] =>
-  backlog === undefined
-    ? []
-    : [
-        gauge(
-          'cluster_backlog_seconds',
-          'How long a failover would wait now for a replica to apply what it has received. Absent without a possible successor.',
-          backlog.seconds,
-        ),
-        gauge(
-          'cluster_commit_delay_seconds',
-          'By how much the primary delays commits, for the option max_backlog.',
-          backlog.commitDelayMs / 1_000,
-        ),
-      ];
 
 export const overviewSamples = (overview: Overview): readonly Sample[] => [
   ...serviceSamples(overview),
@@ -125,20 +93,27 @@ export const overviewSamples = (overview: Overview): readonly Sample[] => [
     // Without a cluster there is nothing to survive. NaN keeps the series, and is neither 0 nor below 1.
     overview.alone ? Number.NaN : Number(overview.survives === true),
   ),
-  ...(overview.epoch === undefined
-    ? []
-    : [
-        gauge(
-          'cluster_replicas_streaming',
-          'Replicas that are replicating from the primary.',
-          streamsOf(overview).streaming,
-        ),
-        gauge(
-          'cluster_premises_broken',
-          'Broken premises with which a failover could lose commits, without those that are accepted.',
-          overview.brokenPremises?.filter(({ accepted }) => !accepted).length ?? 0,
-        ),
-      ]),
+  gauge(
+    'cluster_replicas_streaming',
+    'Replicas that are replicating from the primary.',
+    overview.epoch === undefined ? undefined : streamsOf(overview).streaming,
+  ),
+  gauge(
+    'cluster_premises_broken',
+    'Broken premises with which a failover could lose commits, without those that are accepted.',
+    overview.epoch === undefined
+      ? undefined
+      : (overview.brokenPremises?.filter(({ accepted }) => !accepted).length ?? 0),
+  ),
   ...durabilitySamples(overview),
-  ...backlogSamples(overview),
+  gauge(
+    'cluster_backlog_seconds',
+    'How long a failover would wait now for a replica to apply what it has received. Absent without a possible successor.',
+    overview.backlog?.seconds,
+  ),
+  gauge(
+    'cluster_commit_delay_seconds',
+    'By how much the primary delays commits, for the option max_backlog.',
+    overview.backlog && overview.backlog.commitDelayMs / 1_000,
+  ),
 ];

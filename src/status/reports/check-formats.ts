@@ -4,7 +4,7 @@ import { counted } from '../../lib/style.ts';
 import type { Exit } from '../../model/errors.ts';
 import type { Outcome, Verdict } from '../../model/verdict.ts';
 import type { CheckReport } from './check.ts';
-import { measureSamples, metricsText, verdictSample } from './metrics.ts';
+import { measureSamples, metricsText, seconds, verdictSample } from './metrics.ts';
 
 export interface CheckFormat {
   readonly text: (report: CheckReport) => string;
@@ -12,7 +12,6 @@ export interface CheckFormat {
   readonly exit?: (report: CheckReport) => Exit;
 }
 
-const seconds = (ms: number): number => Math.round(ms) / 1_000;
 const nameOf = ({ service, check }: Verdict): string => `${service}/${check}`;
 
 /** State and exit code of the monitoring plugins' guidelines. */

@@ -37,8 +37,8 @@ export const clusterReport = (verdicts: readonly Verdict[]): CheckReport => {
 };
 
 /** `degraded` is not healthy: 1, like `fail`. */
-export const checkExit = (report: CheckReport): Exit =>
-  (({ pass: 'ok', degraded: 'failed', fail: 'failed', unknown: 'unknown' }) as const)[report.outcome];
+export const checkExit = ({ outcome }: { readonly outcome: Outcome }): Exit =>
+  (({ pass: 'ok', degraded: 'failed', fail: 'failed', unknown: 'unknown' }) as const)[outcome];
 
 const row = (v: Verdict, style: Style): readonly string[] => [
   `${v.service}/${v.check}`,

@@ -12,6 +12,16 @@ export interface Sample {
   }[];
 }
 
+/** A metric without a value is not shown. */
+export const gauge = (name: string, help: string, value: number | Sample['values'] = []): Sample => ({
+  name,
+  help,
+  type: 'gauge',
+  values: typeof value === 'number' ? [{ value }] : value,
+});
+
+export const seconds = (ms: number): number => Math.round(ms) / 1_000;
+
 /** A code once given keeps its meaning for ever. */
 export const stageCodes = { completed: 0, skipped: 1, waiting: 2, failed: 3 } as const;
 export const outcomeCodes = { pass: 0, degraded: 1, fail: 2, unknown: 3 } as const;
@@ -35,15 +45,15 @@ export const metricsText = (samples: readonly Sample[]): string =>
     .join('');
 
 /** One series for each check; codes: 0 pass, 1 degraded, 2 fail, 3 unknown. */
-export const verdictSample = (verdicts: readonly Verdict[]): Sample => ({
-  name: 'check_outcome',
-  help: 'Outcome of a health check: 0 pass, 1 degraded, 2 fail, 3 unknown.',
-  type: 'gauge',
-  values: verdicts.map((v) => ({
-    labels: { service: v.service, check: v.check, level: v.level },
-    value: outcomeCodes[v.outcome],
-  })),
-});
+export const verdictSample = (verdicts: readonly Verdict[]): Sample =>
+  gauge(
+    'check_outcome',
+    'Outcome of a health check: 0 pass, 1 degraded, 2 fail, 3 unknown.',
+    verdicts.map((v) => ({
+      labels: { service: v.service, check: v.check, level: v.level },
+      value: outcomeCodes[v.outcome],
+    })),
+  );
 
 const measuresOf = ({ measure, measures = [], backupFailed }: Verdict) => [
   ...measures,
@@ -59,14 +69,14 @@ const measuresOf = ({ measure, measures = [], backupFailed }: Verdict) => [
       ]),
 ];
 
-const forecastSample = (verdicts: readonly Verdict[]): Sample => ({
-  name: 'forecast',
-  help: 'What a check foresees: 0 nothing, 1 a stop with time to act, 2 a stop that is near, 3 the server refuses writes.',
-  type: 'gauge',
-  values: verdicts.flatMap(({ service, check, forecasts }) =>
-    forecasts === undefined ? [] : [{ labels: { service, check }, value: highestUrgency(forecasts) }],
-  ),
-});
+const forecastSample = (verdicts: readonly Verdict[]): Sample =>
+  gauge(
+    'forecast',
+    'What a check foresees: 0 nothing, 1 a stop with time to act, 2 a stop that is near, 3 the server refuses writes.',
+    verdicts.flatMap(({ service, check, forecasts }) =>
+      forecasts === undefined ? [] : [{ labels: { service, check }, value: highestUrgency(forecasts) }],
+    ),
+  );
 
 /** The checks' measurements that have their own metric. The format allows each name once, however many services have it. */
 export const measureSamples = (verdicts: readonly Verdict[]): readonly Sample[] => {
@@ -74,7 +84,7 @@ export const measureSamples = (verdicts: readonly Verdict[]): readonly Sample[] 
   for (const verdict of verdicts)
     for (const { name, help, value } of measuresOf(verdict)) {
       const values = [...(samples.get(name)?.values ?? []), { labels: { service: verdict.service }, value }];
-      samples.set(name, { name, help, type: 'gauge', values });
+      samples.set(name, gauge(name, help, values));
     }
   return [...samples.values(), forecastSample(verdicts)].filter(({ values }) => values.length > 0);
 };

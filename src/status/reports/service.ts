@@ -6,7 +6,7 @@ import type { Problem } from '../../model/overview.ts';
 import type { Outcome, Verdict } from '../../model/verdict.ts';
 import { roughly } from '../overview/service-table.ts';
 import { printable, problemLines } from '../overview/text.ts';
-import { shownOutcome } from './check.ts';
+import { checkExit, shownOutcome } from './check.ts';
 
 export interface ServiceReport {
   readonly schema: 'hostkeel/service/1';
@@ -30,9 +30,7 @@ export interface ServiceReport {
 }
 
 export const serviceExit = ({ state, health }: ServiceReport): Exit =>
-  state === 'starting'
-    ? 'tempfail'
-    : ({ pass: 'ok', degraded: 'failed', fail: 'failed', unknown: 'unknown' } as const)[health];
+  state === 'starting' ? 'tempfail' : checkExit({ outcome: health });
 
 /** `now` is in ms since the Unix epoch. */
 export const serviceText = (report: ServiceReport, style: Style, now: number): string => {

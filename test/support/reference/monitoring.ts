@@ -66,7 +66,7 @@ export const checksPage = async (): Promise<string> => {
 };
 
 export const metricsPage = async (): Promise<string> => {
-  const rows = (await declarations(/\bhelp[:,] /, ['name', 'help'])).flatMap(({ fields }) => {
+  const rows = (await declarations(/\bhelp[:,] |\bgauge\(/, ['name', 'help'])).flatMap(({ fields }) => {
     const [name = '', help = ''] = fields;
     return /^[a-z_]+$/.test(name) && /^[A-Z\d].*\.$/.test(help) ? [[code(`hostkeel_${name}`), help]] : [];
   });

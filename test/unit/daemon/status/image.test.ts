@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { ImageCheck, imageBuiltAt } from '../../../../src/daemon/status/image.ts';
-import { imageAgeSamples, imageSamples } from '../../../../src/daemon/status/metrics.ts';
+import { imageSamples } from '../../../../src/daemon/status/metrics.ts';
 import { metricsText } from '../../../../src/status/reports/metrics.ts';
 
 let folder = '';
@@ -47,7 +47,7 @@ it('logs each result once, and ignores a half-written file', () => {
 });
 
 it("takes the time of the build from the image's record, and has none without", () => {
-  const metrics = (): string => metricsText(imageAgeSamples(imageBuiltAt(folder)));
+  const metrics = (): string => metricsText(imageSamples(undefined, imageBuiltAt(folder)));
   expect(metrics()).toBe('');
   const record = join(folder, 'etc/hostkeel/image.json');
   mkdirSync(join(record, '..'), { recursive: true });
@@ -60,6 +60,8 @@ it("takes the time of the build from the image's record, and has none without", 
 
 it('exports the number of differences as a metric', () => {
   const image = { schema: 'hostkeel/image-verify/1', image: 'orders', findings } as const;
-  expect(metricsText(imageSamples(image))).toContain('hostkeel_image_differences{image="orders"} 1\n');
-  expect(metricsText(imageSamples(undefined))).toBe('');
+  expect(metricsText(imageSamples(image, undefined))).toContain(
+    'hostkeel_image_differences{image="orders"} 1\n',
+  );
+  expect(metricsText(imageSamples(undefined, undefined))).toBe('');
 });
