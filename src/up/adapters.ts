@@ -18,13 +18,7 @@ import { stoppableSql } from './stoppable-sql.ts';
 /** Caches the machine's facts. Each pass of each service reads them, and they do not change. */
 const readOnce = (machine: Machine): Machine => {
   const known = new Map<number | undefined, ReturnType<Machine['facts']>>();
-  return {
-    facts: (limit) => {
-      const facts = known.get(limit) ?? machine.facts(limit);
-      known.set(limit, facts);
-      return facts;
-    },
-  };
+  return { facts: (limit) => known.getOrInsertComputed(limit, () => machine.facts(limit)) };
 };
 
 export const foregroundAdapters = (home: string, { clock, units, output }: Programs) => {

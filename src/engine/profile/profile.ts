@@ -72,13 +72,16 @@ export type BaseFacts = Omit<
   readonly earlier?: unknown;
 };
 
-/** A health check. It only does the I/O; pure functions turn the answers into verdicts. */
-export type Check<Options> = (
+/** Reads something of the service, before any service has been observed. */
+type Query<Options, Answer> = (
   input: ProfileInput<Options>,
   base: BaseFacts,
   ports: ServicePorts,
   ctx: CallContext,
-) => Promise<readonly Verdict[]>;
+) => Promise<Answer>;
+
+/** A health check. It only does the I/O; pure functions turn the answers into verdicts. */
+export type Check<Options> = Query<Options, readonly Verdict[]>;
 
 /**
  * The options in effect on a host that already has a server. Options that would describe a different server wait until the
@@ -96,19 +99,9 @@ export interface GuardOperations<Options, Observed> {
    * Returns this host's server if it is writable or about to be. `opened`: since when the server has been seen writable
    * after `facts` was read, ms since boot. Pure.
    */
-  readonly serverToGuard: (
-    input: ProfileInput<Options>,
-    facts: Facts,
-    observed: Observed,
-    opened?: number,
-  ) => GuardedView;
+  readonly serverToGuard: PureOperation<Options, Observed, GuardedView, [opened?: number]>;
   /** Reads which options are in effect, before each observation. If it rejects, the previous options stay in effect. */
-  readonly readEffectiveOptions: (
-    input: ProfileInput<Options>,
-    base: BaseFacts,
-    ports: ServicePorts,
-    ctx: CallContext,
-  ) => Promise<EffectiveOptions<Options>>;
+  readonly readEffectiveOptions: Query<Options, EffectiveOptions<Options>>;
   /**
    * Finds a server of this agent that is writable, from the host's state alone. Called when no configured service reports
    * such a server. Undefined when there is none. I/O, reading only; may reject.
@@ -117,10 +110,11 @@ export interface GuardOperations<Options, Observed> {
 }
 
 /** A pure operation on the facts of one pass. */
-type PureOperation<Options, Observed, Answer> = (
+type PureOperation<Options, Observed, Answer, More extends unknown[] = []> = (
   input: ProfileInput<Options>,
   facts: Facts,
   observed: Observed,
+  ...more: More
 ) => Answer;
 
 /** What a service needs, derived from the configuration alone. Pure. */
@@ -146,12 +140,7 @@ export interface PrimaryOperations<Options, Observed> {
    * Asks the server whether it is the primary or a replica. Called at each load balancer probe, so it must answer in 0.5
    * s, and never from an older reading. A server whose state cannot be read counts as neither.
    */
-  readonly probeRole: (
-    input: ProfileInput<Options>,
-    base: BaseFacts,
-    ports: ServicePorts,
-    ctx: CallContext,
-  ) => Promise<Serving>;
+  readonly probeRole: Query<Options, Serving>;
   /** Asks this host's server whether it is writable. Rejects if the server does not answer. */
   readonly isWritable: (
     input: ProfileInput<Options>,
@@ -168,12 +157,7 @@ export interface PrimaryOperations<Options, Observed> {
   /** Returns readings that must outlive the boot. They are saved before the plan is made, so no plan lists them as a change. */
   readonly readings?: PureOperation<Options, Observed, NoteWrites | undefined>;
   /** Decides whether an operator may promote this host's server now. Pure. */
-  readonly decidePromotion: (
-    input: ProfileInput<Options>,
-    facts: Facts,
-    observed: Observed,
-    request: PromotionRequest,
-  ) => PromotionDecision;
+  readonly decidePromotion: PureOperation<Options, Observed, PromotionDecision, [request: PromotionRequest]>;
   /** Decides whether this host's server may be rebuilt from another server's data, and reports a rebuild's progress. */
   readonly assessRebuild: PureOperation<Options, Observed, RebuildView>;
   /** Returns the function that finds a server's errant transactions. */
@@ -188,6 +172,15 @@ export interface LeaderOperations<Options, Observed> {
   readonly findCoordinator: PureOperation<Options, Observed, Coordination>;
 }
 
+/** Carries out what an operator has asked for. */
+type Order<Options, Request, Answer> = (
+  input: ProfileInput<Options>,
+  facts: Facts,
+  request: Request,
+  ports: ServicePorts,
+  ctx: CallContext,
+) => Promise<Answer>;
+
 /** The operations of a service that watches the primary and names its successor. */
 export interface ArbiterOperations<Options, Observed> {
   /** Returns the arbiter's view of the cluster, as evidence for who may write. The query began after `facts.roles` was read. */
@@ -198,21 +191,9 @@ export interface ArbiterOperations<Options, Observed> {
    * Performs a switchover that an operator ordered; nothing else may call it. Only this and `unblock` change anything from
    * within a profile. It lasts as long as the switchover. Never throws.
    */
-  readonly switchOver: (
-    input: ProfileInput<Options>,
-    facts: Facts,
-    plan: SwitchoverPlan,
-    ports: ServicePorts,
-    ctx: CallContext,
-  ) => Promise<TakeoverAnswer>;
+  readonly switchOver: Order<Options, SwitchoverPlan, TakeoverAnswer>;
   /** Carries out an operator's request; nothing else may call it. Throws OperatorError if it is refused or has no effect. */
-  readonly unblock: (
-    input: ProfileInput<Options>,
-    facts: Facts,
-    request: UnblockRequest,
-    ports: ServicePorts,
-    ctx: CallContext,
-  ) => Promise<Unblocked>;
+  readonly unblock: Order<Options, UnblockRequest, Unblocked>;
   /** Returns the settings that `agent drill` needs. */
   readonly drillSettings: PureOperation<Options, Observed, DrillSettings>;
 }
@@ -271,18 +252,9 @@ export interface Profile<Options, Observed> {
    */
   readonly render: (input: ProfileInput<Options>, sampleHost: SampleHost) => readonly FileWant[];
   /** Reads the service's state on this host, within 2 s. Changes nothing and never throws: what it cannot read is unknown. */
-  readonly observe: (
-    input: ProfileInput<Options>,
-    base: BaseFacts,
-    ports: ServicePorts,
-    ctx: CallContext,
-  ) => Promise<Observed>;
+  readonly observe: Query<Options, Observed>;
   /** Computes the desired state as stages. The first has the service's name, the others "<service>/<part>". Pure. */
-  readonly desired: (
-    input: ProfileInput<Options>,
-    facts: Facts,
-    observed: Observed,
-  ) => readonly DesiredStage[];
+  readonly desired: PureOperation<Options, Observed, readonly DesiredStage[]>;
   /** Builds the service's status for peers, without secrets. Pure. */
   readonly publish: (input: ProfileInput<Options>, observed: Observed, facts: Facts) => Published;
   /**

@@ -2,17 +2,7 @@
 import * as z from 'zod';
 import { markerReader, type Parsed } from './marker-file.ts';
 
-export interface Marker {
-  readonly v: 1;
-  readonly cluster: string;
-  readonly incarnation: string;
-  readonly service: string;
-  /** The volume's id; never reused. */
-  readonly volume: string;
-  /** The instance that created the volume, or that last claimed a slot for it. */
-  readonly instance: string;
-  readonly claimed?: { readonly slot: number; readonly epoch: number };
-}
+export type Marker = Readonly<{ v: 1 } & z.output<typeof markerShape>>;
 
 export const markerName = '.hostkeel.json';
 
@@ -25,9 +15,11 @@ const markerShape = z.object({
   cluster: name,
   incarnation: name,
   service: name,
+  /** The volume's id; never reused. */
   volume: name,
+  /** The instance that created the volume, or that last claimed a slot for it. */
   instance: name,
-  claimed: z.object({ slot: positive, epoch: positive }).optional(),
+  claimed: z.object({ slot: positive, epoch: positive }).exactOptional(),
 });
 
 export const parseMarker = markerReader<Marker>((fields) => markerShape.safeParse(fields).success);

@@ -2,20 +2,15 @@
 import type { AgentConfig } from '../../model/config.ts';
 import { unitNameOf } from '../../model/program.ts';
 
-export interface UnitPlaces {
-  readonly unitName: string;
-  readonly unitPath: string;
-  readonly environmentPath: string;
-  /** Below /var/log, made by systemd. */
-  readonly logDirectory: string;
-}
-
-export const unitPlaces = (name: string): UnitPlaces => ({
+export const unitPlaces = (name: string) => ({
   unitName: unitNameOf(name),
   unitPath: `/etc/systemd/system/hostkeel-${name}.service`,
   environmentPath: `/etc/default/hostkeel-${name}`,
+  /** Below /var/log, made by systemd. */
   logDirectory: `hostkeel-${name}`,
 });
+
+export type UnitPlaces = Readonly<ReturnType<typeof unitPlaces>>;
 
 /** The folders of a service that names none itself. Under `agent up` they are beside the configuration. */
 export const serviceFolders = (

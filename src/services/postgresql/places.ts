@@ -5,32 +5,6 @@ import { markerName } from '../common/marker.ts';
 import { ownerOf, serviceFolders } from '../common/places.ts';
 import type { Input } from './options.ts';
 
-export interface Places {
-  readonly unit: string;
-  /** May be a mount point. Entries whose names begin with `.hostkeel` are the agent's work in progress. */
-  readonly folder: string;
-  /** PGDATA, with the settings files. It gets its name by a rename, once it is whole. */
-  readonly data: string;
-  /** In the data, and so in its backups: it says that the agent made the data. */
-  readonly marker: string;
-  /** The agent's own files for this service. */
-  readonly settings: string;
-  /** Apart from the data: it says that there was data, so that its loss is noticed. */
-  readonly witness: string;
-  /** What clients trust; the server's key and certificate, in one file so that they change together. */
-  readonly authority: string;
-  readonly certificate: string;
-  /** The authority's seed, if the secret has none. It is in the data, so that a restore keeps the authority. */
-  readonly seed: string;
-  /** The folder of the server's socket. */
-  readonly socket: string;
-  readonly port: number;
-  /** Who owns the files. */
-  readonly own: { readonly owner: string; readonly group: string };
-  /** Who runs the server and its tools: spread it into a program or a command. Empty without root's rights. */
-  readonly as: { readonly user?: string };
-}
-
 /** The account that the packages make. */
 export const account = 'postgres';
 
@@ -40,27 +14,39 @@ const holdsSocket = (folder: string): boolean => Buffer.byteLength(folder) <= 90
 const fromConfig = ({ config }: Input, path: string): string =>
   resolve(config.foreground?.directory ?? '/', path);
 
-export const placesOf = (input: Input): Places => {
+export const placesOf = (input: Input) => {
   const { service, options, config } = input;
   const { settings, data: preset } = serviceFolders(service, config);
   const folder = fromConfig(input, options.directory ?? preset);
   const beside = holdsSocket(folder) ? folder : '/tmp';
   return {
     unit: unitNameOf(service),
+    /** May be a mount point. Entries whose names begin with `.hostkeel` are the agent's work in progress. */
     folder,
+    /** PGDATA, with the settings files. It gets its name by a rename, once it is whole. */
     data: `${folder}/data`,
+    /** In the data, and so in its backups: it says that the agent made the data. */
     marker: `${folder}/data/${markerName}`,
+    /** The agent's own files for this service. */
     settings,
+    /** Apart from the data: it says that there was data, so that its loss is noticed. */
     witness: `${settings}/has-data`,
+    /** What clients trust; the server's key and certificate, in one file so that they change together. */
     authority: `${settings}/authority.pem`,
     certificate: `${settings}/server.pem`,
+    /** The authority's seed, if the secret has none. It is in the data, so that a restore keeps the authority. */
     seed: `${folder}/data/.hostkeel-tls`,
+    /** The folder of the server's socket. */
     socket: config.foreground === undefined ? '/run/postgresql' : beside,
     port: options.port,
+    /** Who owns the files. */
     own: ownerOf(account, config),
+    /** Who runs the server and its tools: spread it into a program or a command. Empty without root's rights. */
     as: config.foreground?.account === undefined ? { user: account } : {},
   };
 };
+
+export type Places = Readonly<ReturnType<typeof placesOf>>;
 
 /** What a member trusts when it connects to the one at `address`. */
 export const pinnedAuthority = (input: Input, address: string): string =>
