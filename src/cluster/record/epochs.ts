@@ -2,7 +2,10 @@
  * Queries on the epochs of the role record, so that all code reads them alike (the record rule in docs/internals/protocol.md).
  * Pure.
  */
+
+import type { Facts } from '../../model/facts.ts';
 import type { PeerAnswer, PeerStatus } from '../../model/peer.ts';
+import { lastKnown } from '../../model/reading.ts';
 import type {
   ActivationEntry,
   ClaimEntry,
@@ -19,6 +22,12 @@ export const highestClaim = (record: RoleRecord): ClaimEntry | undefined =>
     undefined,
   );
 
+/** As of the last reading of the record, however old. */
+export const knownClaim = ({ roles }: Pick<Facts, 'roles'>): ClaimEntry | undefined => {
+  const record = lastKnown(roles)?.value;
+  return record && highestClaim(record);
+};
+
 export const activationOf = (record: RoleRecord, epoch: number): ActivationEntry | undefined =>
   record.opened.find((entry) => entry.epoch === epoch);
 
@@ -30,6 +39,12 @@ export const lastActivated = (record: RoleRecord): ClaimEntry | undefined =>
   record.writers
     .filter((entry) => activationOf(record, entry.epoch) !== undefined)
     .toSorted((a, b) => b.epoch - a.epoch)[0];
+
+/** As of the last reading of the record, however old. */
+export const activeEpoch = ({ roles }: Pick<Facts, 'roles'>): ClaimEntry | undefined => {
+  const record = lastKnown(roles)?.value;
+  return record && lastActivated(record);
+};
 
 /**
  * If the cluster began with existing data, no server may replicate from a blank start. Binary logs that were turned on late,

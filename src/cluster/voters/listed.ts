@@ -28,6 +28,15 @@ export const newestVoters = (record: RoleRecord): VotersEntry | undefined =>
     undefined,
   );
 
+/** As of the last reading of the record, however old. Empty without one. */
+export const knownVoters = ({ roles }: Pick<Facts, 'roles'>): VotersEntry['members'] => {
+  const record = lastKnown(roles)?.value;
+  return (record && newestVoters(record))?.members ?? [];
+};
+
+export const voterIds = (facts: Pick<Facts, 'roles'>): readonly string[] =>
+  knownVoters(facts).map(({ instance }) => instance);
+
 type Lists = Pick<Facts, 'members' | 'roles'>;
 
 /**

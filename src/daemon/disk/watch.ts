@@ -3,7 +3,7 @@
  * in docs/internals/protocol.md). It runs beside the cycles and saves nothing, because the agent's state may be on the same disk.
  */
 
-import { lastActivated } from '../../cluster/record/epochs.ts';
+import { activeEpoch } from '../../cluster/record/epochs.ts';
 import type { ServicePorts } from '../../engine/profile/profile.ts';
 import {
   type DiskInput,
@@ -18,7 +18,6 @@ import type { ServerReport } from '../../failover/role/server-report.ts';
 import { repeat } from '../../lib/poll.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { PeerAnswer } from '../../model/peer.ts';
-import { lastKnown } from '../../model/reading.ts';
 import type { ServiceReports } from '../../model/report.ts';
 import type { ServerDisk } from '../../model/server-disk.ts';
 import type { RunningAgent } from '../agent.ts';
@@ -176,8 +175,7 @@ export class DiskWatch {
     const resignation = this.#resignation;
     const { facts } = this.#deps.agent;
     if (resignation === undefined || facts === undefined) return undefined;
-    const record = lastKnown(facts.roles)?.value;
-    const isReplaced = ((record && lastActivated(record))?.epoch ?? 0) > resignation.epoch;
+    const isReplaced = (activeEpoch(facts)?.epoch ?? 0) > resignation.epoch;
     return isReplaced || facts.at.mono - resignation.mono >= resignedMs ? undefined : resignation;
   }
 

@@ -3,8 +3,8 @@
 import { quorumOf } from '../../cluster/members/digest.ts';
 import { mergeReading } from '../../cluster/members/reading.ts';
 import { stabilityOf, trackStability } from '../../cluster/members/stability.ts';
-import { highestClaim, lastActivated } from '../../cluster/record/epochs.ts';
-import { newestVoters } from '../../cluster/voters/listed.ts';
+import { highestClaim, knownClaim, lastActivated } from '../../cluster/record/epochs.ts';
+import { knownVoters, newestVoters } from '../../cluster/voters/listed.ts';
 import { trackElection } from '../../failover/election/outage.ts';
 import { type ClaimedInput, trackClaimed, trackFirstClaim } from '../../failover/lease/claimed.ts';
 import type { RenewalsGranted } from '../../failover/lease/renewals-granted.ts';
@@ -242,11 +242,10 @@ export class Collector {
       if (roles.kind === 'known') return [];
     }
     const asking = this.#asking(facts);
-    const record = lastKnown(facts.roles)?.value;
-    const voters = (record && newestVoters(record))?.members ?? [];
+    const voters = knownVoters(facts);
     const peers =
       asking?.peers.filter(({ instance }) => voters.some((one) => one.instance === instance)) ?? [];
-    const top = record && highestClaim(record);
+    const top = knownClaim(facts);
     const enough = (answers: readonly PeerAnswer[]): boolean =>
       answers.filter(({ status }) => status?.acknowledged === top?.epoch).length + 1 >=
       quorumOf(voters.length);

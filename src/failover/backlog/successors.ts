@@ -1,10 +1,9 @@
 /** The backlogs of the replicas that could succeed the primary, and the one that a failover would wait for. Pure. */
 
-import { lastActivated } from '../../cluster/record/epochs.ts';
-import { newestVoters } from '../../cluster/voters/listed.ts';
+import { activeEpoch } from '../../cluster/record/epochs.ts';
+import { knownVoters } from '../../cluster/voters/listed.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { PeerStatus } from '../../model/peer.ts';
-import { lastKnown } from '../../model/reading.ts';
 import { arbiter } from '../arbiter/rules.ts';
 import { serverReport } from '../role/server-report.ts';
 import { isLeaving } from '../role/voters.ts';
@@ -24,10 +23,10 @@ export interface BacklogInput {
   readonly service: string;
 }
 
-const epochOf = ({ roles }: BacklogInput['facts']) => {
-  const record = lastKnown(roles)?.value;
-  return { opened: record && lastActivated(record), voters: (record && newestVoters(record))?.members ?? [] };
-};
+const epochOf = (facts: BacklogInput['facts']) => ({
+  opened: activeEpoch(facts),
+  voters: knownVoters(facts),
+});
 
 /** The smallest first. Until an agent has measured its backlog, its server's lag stands in. */
 export const successorBacklogs = ({

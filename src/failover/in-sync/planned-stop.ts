@@ -1,6 +1,6 @@
 /** Whether a server that is about to stop should wait to leave the in-sync set (the in-sync rule in docs/internals/protocol.md). Pure. */
-import { lastActivated } from '../../cluster/record/epochs.ts';
-import { newestVoters } from '../../cluster/voters/listed.ts';
+import { activeEpoch } from '../../cluster/record/epochs.ts';
+import { voterIds } from '../../cluster/voters/listed.ts';
 import type { Facts } from '../../model/facts.ts';
 import { peerStatus } from '../../model/peer.ts';
 import { lastKnown } from '../../model/reading.ts';
@@ -17,11 +17,10 @@ const goNeeded = (because: string): StopStep => ({ kind: 'go', because, isNeeded
 
 /** `since`: when the stop began, ms since boot. What was read before that says nothing about who is in sync now. */
 export const stopStep = (facts: Facts, since: number): StopStep => {
-  const record = lastKnown(facts.roles)?.value;
-  const opened = record && lastActivated(record);
+  const opened = activeEpoch(facts);
   const self = lastKnown(facts.identity)?.value.instance ?? '';
   const service = serviceOf({ services: facts.published ?? {} });
-  const voters = ((record && newestVoters(record))?.members ?? []).map(({ instance }) => instance);
+  const voters = voterIds(facts);
   if (opened?.lossless === undefined || service === undefined || !voters.includes(self))
     return go('no commit waits for this server');
   const primary = opened.holder.instance;

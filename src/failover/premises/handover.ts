@@ -1,21 +1,18 @@
 /** Collects what a successor records about premises (the premise rule in docs/internals/protocol.md). Pure. */
-import { newestVoters } from '../../cluster/voters/listed.ts';
+import { knownVoters } from '../../cluster/voters/listed.ts';
 import { forRecord, type RecordedPremise } from '../../model/premise.ts';
-import { lastKnown } from '../../model/reading.ts';
 import type { ClaimEntry, HandoverPremises } from '../../model/roles.ts';
 import type { RoleInput } from '../role/types.ts';
 import { reportsOf } from '../role/voters.ts';
 import { premisesReport, whyDiffers } from './report.ts';
 
 /** Any voter counts, because the successor may have fetched from it. */
-const ofReplicas = (input: RoleInput): readonly RecordedPremise[] => {
-  const record = lastKnown(input.roles)?.value;
-  return ((record && newestVoters(record))?.members ?? []).flatMap(({ instance }) =>
+const ofReplicas = (input: RoleInput): readonly RecordedPremise[] =>
+  knownVoters(input).flatMap(({ instance }) =>
     premisesReport
       .anyAge(reportsOf(input, instance), input.service)
       .brokenPremises.map((one) => ({ ...one, instance })),
   );
-};
 
 /** `opened`: the old primary's epoch. */
 export const premisesAtHandover = (input: RoleInput, { epoch, holder }: ClaimEntry): HandoverPremises => {

@@ -4,10 +4,10 @@
  * only, and pure.
  */
 
-import { lastActivated } from '../../cluster/record/epochs.ts';
+import { activeEpoch } from '../../cluster/record/epochs.ts';
 import type { ArbiterView } from '../../model/arbiter.ts';
 import type { SeenServers, Writability } from '../../model/facts.ts';
-import { lastKnown, type Reading } from '../../model/reading.ts';
+import type { Reading } from '../../model/reading.ts';
 import type { RoleRecord } from '../../model/roles.ts';
 import { serverReport } from './server-report.ts';
 
@@ -41,8 +41,7 @@ export const trackServers = (
   roles: Reading<RoleRecord>,
   mono: number,
 ): SeenServers | undefined => {
-  const record = lastKnown(roles)?.value;
-  const epoch = record && lastActivated(record)?.epoch;
+  const epoch = activeEpoch({ roles })?.epoch;
   if (view?.kind !== 'known' || epoch === undefined) return undefined;
   const reported = view.value.servers.flatMap(({ alive, address, readOnly }) =>
     alive ? [[address.host, serverReport.write({ readOnly })] as const] : [],

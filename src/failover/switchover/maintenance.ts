@@ -1,30 +1,22 @@
 /** Decides whether the primary may switch over for its own restart. It goes last, so that the writes move once. Pure. */
 import { clusterPause } from '../../cluster/pause.ts';
-import { highestClaim } from '../../cluster/record/epochs.ts';
-import { newestVoters } from '../../cluster/voters/listed.ts';
+import { knownClaim } from '../../cluster/record/epochs.ts';
+import { voterIds } from '../../cluster/voters/listed.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { PeerStatus } from '../../model/peer.ts';
-import { lastKnown } from '../../model/reading.ts';
 import { seriesOf } from '../election/candidates.ts';
 import { serverIn, serviceOf } from '../role/server-report.ts';
 import { upgradeStatusReport } from '../upgrade/order.ts';
 import { statusesOf } from './snapshot.ts';
 
-const votersIn = ({ roles }: Facts): readonly string[] => {
-  const record = lastKnown(roles)?.value;
-  return (record && newestVoters(record))?.members.map(({ instance }) => instance) ?? [];
-};
-
 /** Whether this instance is the primary, and has other voters to hand over to. */
-export const needsSwitchover = (facts: Facts, instance: string): boolean => {
-  const record = lastKnown(facts.roles)?.value;
-  return (record && highestClaim(record))?.holder.instance === instance && votersIn(facts).length > 1;
-};
+export const needsSwitchover = (facts: Facts, instance: string): boolean =>
+  knownClaim(facts)?.holder.instance === instance && voterIds(facts).length > 1;
 
 /** What the switchover waits for, besides the conditions of every switchover. Any host can tell. */
 export const maintenanceObstacle = (facts: Facts, own: PeerStatus): string | undefined => {
   if (clusterPause(facts.roles, facts.at) !== undefined) return 'the cluster is paused';
-  const voters = votersIn(facts);
+  const voters = voterIds(facts);
   const statuses = statusesOf({ facts, own });
   for (const voter of voters) {
     const { paused, governor } = statuses.get(voter) ?? {};

@@ -1,6 +1,6 @@
 /** Reads the order of an upgrade, and compares versions with it (the upgrade rule in docs/internals/protocol.md). Pure. */
 import * as z from 'zod';
-import { lastActivated } from '../../cluster/record/epochs.ts';
+import { activeEpoch } from '../../cluster/record/epochs.ts';
 import { parseJson } from '../../lib/json.ts';
 import type { Facts } from '../../model/facts.ts';
 import { field } from '../../model/fields.ts';
@@ -147,8 +147,7 @@ export const whyOutdated = (
   service: string,
   version: string,
 ): string | undefined => {
-  const record = lastKnown(facts.roles)?.value;
-  const writes = record && lastActivated(record)?.version;
+  const writes = activeEpoch(facts)?.version;
   if (writes === undefined || orderInForce(facts, service)?.goal === 'rollback') return undefined;
   return (seriesOf(version) ?? 0) < (seriesOf(writes) ?? 0)
     ? `it runs ${releaseOf(version)}, an older series than the primary's ${writes}`

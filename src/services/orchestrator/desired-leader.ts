@@ -6,7 +6,7 @@
 import { clusterPause } from '../../cluster/pause.ts';
 import { isReader } from '../../cluster/readers.ts';
 import { activationOf, highestClaim } from '../../cluster/record/epochs.ts';
-import { addressOf, newestVoters } from '../../cluster/voters/listed.ts';
+import { addressOf, knownVoters, newestVoters } from '../../cluster/voters/listed.ts';
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { DesiredStage, DoWant, Want } from '../../model/want.ts';
@@ -97,8 +97,7 @@ const recoveries = (input: Input, facts: Facts, observed: Observed, caller: Call
 const placement = (input: Input, facts: Facts, observed: Observed, caller: Caller): readonly Want[] => {
   const { raft } = observed;
   const self = lastKnown(facts.identity)?.value.address;
-  const record = lastKnown(facts.roles)?.value;
-  const all = (record && newestVoters(record)?.members) ?? [];
+  const all = knownVoters(facts);
   const found = raftLeader(raft);
   const leader = found.kind === 'known' ? all.find((v) => v.address === found.address) : undefined;
   if (raft.kind === 'unknown' || self === undefined || leader === undefined)

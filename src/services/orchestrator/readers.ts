@@ -4,7 +4,7 @@
  */
 import { isReader } from '../../cluster/readers.ts';
 import { raftReport } from '../../cluster/reports/raft.ts';
-import { newestVoters } from '../../cluster/voters/listed.ts';
+import { knownVoters } from '../../cluster/voters/listed.ts';
 import type { BaseFacts } from '../../engine/profile/profile.ts';
 import type { AgentConfig } from '../../model/config.ts';
 import { known, lastKnown, type Reading, unknown } from '../../model/reading.ts';
@@ -12,8 +12,7 @@ import type { RaftStatus } from './api.ts';
 
 /** Without an address that a voter has, too: one of the two instances is gone. */
 export const readerAddresses = (config: AgentConfig, facts: BaseFacts): readonly string[] => {
-  const record = lastKnown(facts.roles)?.value;
-  const voters = (record && newestVoters(record))?.members ?? [];
+  const voters = knownVoters(facts);
   return (lastKnown(facts.members)?.value.members ?? [])
     .filter(({ id, lifecycle }) => lifecycle !== 'gone' && isReader(config, facts, id))
     .flatMap(({ address }) => address ?? [])

@@ -4,7 +4,7 @@
  */
 import * as z from 'zod';
 import { clusterPause, describeClusterPause } from '../../cluster/pause.ts';
-import { highestClaim } from '../../cluster/record/epochs.ts';
+import { knownClaim } from '../../cluster/record/epochs.ts';
 import type { ServicePorts } from '../../engine/profile/profile.ts';
 import type { Unblocked, UnblockRequest } from '../../model/arbiter.ts';
 import type { CallContext } from '../../model/call.ts';
@@ -70,8 +70,7 @@ const refuseRecent = (recovery: Recovery, { at }: Facts): void => {
 
 /** Time alone fences no successor whose agent is dead. */
 const refuseUnfenced = async (api: Api, { UID, SuccessorKey }: Recovery, facts: Facts): Promise<void> => {
-  const record = lastKnown(facts.roles)?.value;
-  const holder = record && highestClaim(record)?.holder.instance;
+  const holder = knownClaim(facts)?.holder.instance;
   const there = membersOf(facts).filter(({ address }) => address === SuccessorKey.Hostname);
   if (there.length === 0 || there.some(({ id }) => id === holder)) return;
   const seen = (await serversOf(api)).find(({ Key }) => keyOf(Key) === keyOf(SuccessorKey));

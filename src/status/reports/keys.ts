@@ -2,7 +2,7 @@
 import { countedMembers } from '../../cluster/members/digest.ts';
 import type { HostNames } from '../../cluster/members/names.ts';
 import { serviceReport } from '../../cluster/reports/service.ts';
-import { newestVoters } from '../../cluster/voters/listed.ts';
+import { voterIds } from '../../cluster/voters/listed.ts';
 import type { BoundService } from '../../engine/profile/bind.ts';
 import { columns } from '../../lib/columns.ts';
 import { type AgentConfig, hasPeers } from '../../model/config.ts';
@@ -44,8 +44,7 @@ interface KeysInput {
 /** Whoever answers, votes or counts as a member. A stopped instance in a warm pool reads the secret when it starts. */
 const othersOf = ({ facts, own }: KeysInput): readonly string[] => {
   const list = lastKnown(facts.members)?.value;
-  const record = lastKnown(facts.roles)?.value;
-  const voters = (record && newestVoters(record))?.members.map(({ instance }) => instance) ?? [];
+  const voters = voterIds(facts);
   const all = [
     ...(list === undefined ? [] : countedMembers(list).map(({ id }) => id)),
     ...facts.peers.flatMap(({ instance, status }) => (status || voters.includes(instance) ? [instance] : [])),

@@ -3,10 +3,9 @@
  * successor with an older version neither locks clients out nor brings back a password or a privilege. Pure.
  */
 import * as z from 'zod';
-import { newestVoters } from '../../../cluster/voters/listed.ts';
+import { voterIds } from '../../../cluster/voters/listed.ts';
 import type { BaseFacts } from '../../../engine/profile/profile.ts';
 import type { PeerAnswer } from '../../../model/peer.ts';
-import { lastKnown } from '../../../model/reading.ts';
 import { declareReport, hasService } from '../../../model/report.ts';
 import { deriveSecret, type SecretBundle } from '../../../model/secret.ts';
 import { passwordTag } from '../../../tls/keys.ts';
@@ -58,8 +57,7 @@ const objectionTo = (
   });
   if (differing.length > 0)
     return `the configuration or the secret differs on ${differing.map(({ status, instance }) => status?.about?.hostname ?? instance).join(', ')}`;
-  const record = lastKnown(roles)?.value;
-  const voters = (record && newestVoters(record))?.members.map(({ instance }) => instance) ?? [];
+  const voters = voterIds({ roles });
   const heard = peers.filter((peer) => voters.includes(peer.instance) && versionsIn(peer) !== null);
   return 2 * (heard.length + 1) > voters.length
     ? undefined

@@ -1,7 +1,8 @@
 /** Derives what an agent publishes and notes about premises (the premise rule in docs/internals/protocol.md). Pure. */
 
 import { isDeepStrictEqual } from 'node:util';
-import { clusterStatuses } from '../../../cluster/record/epochs.ts';
+import { activeEpoch, clusterStatuses } from '../../../cluster/record/epochs.ts';
+import { voterIds } from '../../../cluster/voters/listed.ts';
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import { type Aftermath, type Observation, premisesReport } from '../../../failover/premises/report.ts';
 import { comparisonReport } from '../../../failover/role/comparison-report.ts';
@@ -17,7 +18,6 @@ import type { ClaimEntry } from '../../../model/roles.ts';
 import type { DesiredStage } from '../../../model/want.ts';
 import { sideStage } from '../desired-stage.ts';
 import { inIncarnation } from '../replication/notes.ts';
-import { activeEpoch, voterIds } from '../replication/record.ts';
 import { note } from '../replication/steps.ts';
 import { evenPaused } from '../wants.ts';
 import { notedPremises, premisesNote } from './note.ts';

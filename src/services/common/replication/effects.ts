@@ -7,7 +7,7 @@
  * It runs twice if the agent crashes after it has finished but before that is recorded.
  */
 
-import { highestClaim } from '../../../cluster/record/epochs.ts';
+import { knownClaim } from '../../../cluster/record/epochs.ts';
 import { formerAddressOf } from '../../../cluster/voters/listed.ts';
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import { showDuration } from '../../../lib/quantity.ts';
@@ -221,8 +221,7 @@ const actionWants = (
 /** Notes for the failover timeline when a majority had acknowledged the epoch, which is before the activation. */
 const majorityWants = (stage: string, facts: Facts): readonly Want[] => {
   const incarnation = lastKnown(facts.members)?.value.incarnation;
-  const record = lastKnown(facts.roles)?.value;
-  const top = record && highestClaim(record);
+  const top = knownClaim(facts);
   if (facts.claimed === undefined || incarnation === undefined || facts.claimed.epoch !== top?.epoch)
     return [];
   const at = Math.floor(facts.at.wall - (facts.at.mono - facts.claimed.mono));

@@ -1,6 +1,7 @@
 /** Compares what a server is equipped with to what its data and the primary need. Pure. */
 
 import * as z from 'zod';
+import { activeEpoch } from '../../../cluster/record/epochs.ts';
 import { seriesOf } from '../../../failover/election/candidates.ts';
 import { serverReport } from '../../../failover/role/server-report.ts';
 import { sha256 } from '../../../lib/sha256.ts';
@@ -8,7 +9,6 @@ import type { Facts } from '../../../model/facts.ts';
 import { peerStatus } from '../../../model/peer.ts';
 import type { Published } from '../../../model/report.ts';
 import { declareReport } from '../../../model/report.ts';
-import { activeEpoch } from './record.ts';
 
 /** Each item is named for people: `plugin ed25519`, `library pg_cron`. */
 export interface Equipment {

@@ -2,6 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import * as z from 'zod';
+import { activeEpoch } from '../../../cluster/record/epochs.ts';
 import type { BaseFacts, ProfileInput } from '../../../engine/profile/profile.ts';
 import { isNearlyFull } from '../../../failover/disk/decide.ts';
 import { decideInSync, type InSyncDecision } from '../../../failover/in-sync/decide.ts';
@@ -20,7 +21,6 @@ import type { DesiredStage, Want } from '../../../model/want.ts';
 import { sideStage } from '../desired-stage.ts';
 import { evenPaused, waitFor } from '../wants.ts';
 import { currentNote, inIncarnation, lostStateNote, mayHaveForgotten } from './notes.ts';
-import { activeEpoch } from './record.ts';
 import { note } from './steps.ts';
 
 type Input = Pick<ProfileInput<unknown>, 'service' | 'config'>;

@@ -1,6 +1,6 @@
 /** A server's part in a switchover by the agents (the election rule in docs/internals/protocol.md). Pure. */
 
-import { highestClaim } from '../../../cluster/record/epochs.ts';
+import { knownClaim } from '../../../cluster/record/epochs.ts';
 import { serverReport } from '../../../failover/role/server-report.ts';
 import type { Gtids } from '../../../failover/role/types.ts';
 import type { SwitchoverOrder } from '../../../model/election.ts';
@@ -42,8 +42,7 @@ export const declinedOrder = (
   const { outage } = facts.election ?? {};
   const self = lastKnown(facts.identity)?.value.instance;
   const order = orders.find((one) => one.to === self && one.epoch === outage?.epoch);
-  const record = lastKnown(facts.roles)?.value;
-  const top = record && highestClaim(record);
+  const top = knownClaim(facts);
   if (order === undefined || top === undefined || outage?.cause !== 'closed') return undefined;
   const { executed = '' } = serverReport.fresh(peerStatus(facts, top.holder.instance), service);
   const isLate = facts.at.mono - outage.causeSince >= catchUpMs;

@@ -1,6 +1,6 @@
 /** What is known about this server's data: whether it differs, was found equal, or is in doubt after a crash. Pure. */
-import { lastActivated } from '../../../cluster/record/epochs.ts';
-import { newestVoters } from '../../../cluster/voters/listed.ts';
+import { activeEpoch } from '../../../cluster/record/epochs.ts';
+import { knownVoters } from '../../../cluster/voters/listed.ts';
 import { type ComparisonReport, comparisonReport } from '../../../failover/role/comparison-report.ts';
 import type { ComparisonStatus, Difference, Stamp } from '../../../model/comparison.ts';
 import type { Facts } from '../../../model/facts.ts';
@@ -92,8 +92,7 @@ export const standingOf = (service: string, facts: Facts, seen: Seen): Standing 
   const { server, former = server } = marker.value;
   const stored = seen.comparison?.status;
   const status = stored && [server, former].includes(stored.server) ? stored : undefined;
-  const record = lastKnown(facts.roles)?.value;
-  const holder = record && lastActivated(record)?.holder;
+  const holder = activeEpoch(facts)?.holder;
   const isPrimary = holder?.server === server;
   const { upTo = 0 } = comparedNote(service).read(facts.state);
   const ending = endingOf(service, facts, seen, [server, former]);
@@ -102,9 +101,7 @@ export const standingOf = (service: string, facts: Facts, seen: Seen): Standing 
   const endedAt = isAwaited ? ending.at : undefined;
   const differedAt = (status?.differed?.at ?? 0) > upTo ? status?.differed?.at : undefined;
   const doubtedSince = (endedAt ?? differedAt) && Math.max(endedAt ?? 0, differedAt ?? 0);
-  const others = ((record && newestVoters(record))?.members ?? []).filter(
-    ({ instance }) => instance !== holder?.instance,
-  );
+  const others = knownVoters(facts).filter(({ instance }) => instance !== holder?.instance);
   const isCompared =
     isPrimary &&
     doubtedSince !== undefined &&

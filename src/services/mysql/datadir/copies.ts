@@ -1,6 +1,6 @@
 /** Whether this host's server can give copies of its data, whether it needs a copy itself, and that copy's progress. */
 
-import { beganWithData, highestClaim, lastActivated } from '../../../cluster/record/epochs.ts';
+import { beganWithData, highestClaim, knownClaim, lastActivated } from '../../../cluster/record/epochs.ts';
 import type { BaseFacts, ServicePorts } from '../../../engine/profile/profile.ts';
 import { serverReport } from '../../../failover/role/server-report.ts';
 import type { Files } from '../../../host/files/port.ts';
@@ -69,10 +69,9 @@ export const otherPrimary = (
 };
 
 /** Another host holds the highest epoch, and its agent does not answer. */
-export const isPrimaryUnreachable = ({ roles, peers }: BaseFacts): boolean => {
-  const record = lastKnown(roles)?.value;
-  const holder = record && highestClaim(record)?.holder.instance;
-  return peers.some(({ instance, status }) => instance === holder && status === undefined);
+export const isPrimaryUnreachable = (facts: BaseFacts): boolean => {
+  const holder = knownClaim(facts)?.holder.instance;
+  return facts.peers.some(({ instance, status }) => instance === holder && status === undefined);
 };
 
 /**

@@ -1,5 +1,5 @@
 /** The premises of MariaDB and MySQL (docs/premises.md). */
-import { newestVoters } from '../../../cluster/voters/listed.ts';
+import { knownVoters } from '../../../cluster/voters/listed.ts';
 import { freshServer } from '../../../failover/role/server-report.ts';
 import { shellWord } from '../../../lib/shell.ts';
 import { someNames } from '../../../lib/some-names.ts';
@@ -22,15 +22,13 @@ const otherVoters = (
   service: string,
   { roles, peers }: Facts,
   { holder }: ClaimEntry,
-): readonly OtherVoter[] => {
-  const record = lastKnown(roles)?.value;
-  return ((record && newestVoters(record))?.members ?? [])
+): readonly OtherVoter[] =>
+  knownVoters({ roles })
     .filter(({ instance }) => instance !== holder.instance)
     .map(({ instance, address }) => {
       const { durability, inSync } = freshServer({ peers, service }, instance);
       return { address, acknowledges: durability?.acknowledges, isMute: inSync?.mute === true };
     });
-};
 
 /** The scan of the tables names these first. */
 const memoryTables = ({ contents }: Observed): readonly BrokenPremise[] => {

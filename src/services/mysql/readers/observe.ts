@@ -1,9 +1,8 @@
 /** Asks a new primary how far back its binary logs reach, for a delayed replica that has yet to turn to it. */
-import { highestClaim } from '../../../cluster/record/epochs.ts';
+import { knownClaim } from '../../../cluster/record/epochs.ts';
 import { addressOf } from '../../../cluster/voters/listed.ts';
 import type { BaseFacts, ServicePorts } from '../../../engine/profile/profile.ts';
 import type { CallContext } from '../../../model/call.ts';
-import { lastKnown } from '../../../model/reading.ts';
 import { attempt } from '../../common/observe.ts';
 import { delayOf } from '../../common/replication/delay.ts';
 import { observeReach } from '../datadir/copies.ts';
@@ -19,8 +18,7 @@ export const observeTurn = async (
   ctx: CallContext,
 ): Promise<Pick<Observed, 'reach'>> => {
   if (delayOf(input, base, server.replication?.delaySeconds) === undefined) return {};
-  const record = lastKnown(base.roles)?.value;
-  const top = record && highestClaim(record);
+  const top = knownClaim(base);
   if (top === undefined || server.replication?.host === addressOf(base, top.holder.instance)) return {};
   return { reach: await attempt(base.at, () => observeReach(ports, base, dialect, input.options.port, ctx)) };
 };

@@ -3,7 +3,7 @@
 import { quorumOf } from '../../../cluster/members/digest.ts';
 import { clusterPause } from '../../../cluster/pause.ts';
 import { highestClaim, lastActivated } from '../../../cluster/record/epochs.ts';
-import { newestVoters } from '../../../cluster/voters/listed.ts';
+import { knownVoters } from '../../../cluster/voters/listed.ts';
 import type { BaseFacts } from '../../../engine/profile/profile.ts';
 import { serverReport } from '../../../failover/role/server-report.ts';
 import type { Facts } from '../../../model/facts.ts';
@@ -12,28 +12,23 @@ import { lastKnown } from '../../../model/reading.ts';
 import type { ClaimEntry } from '../../../model/roles.ts';
 import type { Input } from '../options.ts';
 
-const votersOf = ({ roles }: BaseFacts) => {
-  const record = lastKnown(roles)?.value;
-  return (record && newestVoters(record)?.members) ?? [];
-};
-
 const isSelf = ({ identity }: BaseFacts, instance: string | undefined): boolean =>
   instance === lastKnown(identity)?.value.instance;
 
 /** The statuses of the other voters whose agents answer. */
 export const otherVoters = (facts: BaseFacts): readonly PeerStatus[] =>
-  votersOf(facts).flatMap(({ instance }) =>
+  knownVoters(facts).flatMap(({ instance }) =>
     isSelf(facts, instance) ? [] : (peerStatus(facts, instance) ?? []),
   );
 
 const hasMajority = (facts: BaseFacts): boolean =>
-  otherVoters(facts).length + 1 >= quorumOf(votersOf(facts).length);
+  otherVoters(facts).length + 1 >= quorumOf(knownVoters(facts).length);
 
 /** Neither a majority nor the store says that this host is still the primary. Its server could then do nothing for anybody. */
 export const isCutOff = (facts: BaseFacts): boolean => {
   const { roles } = facts;
   const isHolder = roles.kind === 'known' && isSelf(facts, highestClaim(roles.value)?.holder.instance);
-  return votersOf(facts).length > 0 && !hasMajority(facts) && !isHolder;
+  return knownVoters(facts).length > 0 && !hasMajority(facts) && !isHolder;
 };
 
 /** Changes while another host that has claimed advances: a replica applies its backlog, or an epoch is activated. */

@@ -5,7 +5,7 @@
 
 import { nameOfVoter } from '../../../cluster/members/digest.ts';
 import { clusterPause } from '../../../cluster/pause.ts';
-import { activationOf, highestClaim } from '../../../cluster/record/epochs.ts';
+import { activationOf, knownClaim } from '../../../cluster/record/epochs.ts';
 import { isProved } from '../../../cluster/record/handovers.ts';
 import { serverReport } from '../../../failover/role/server-report.ts';
 import { executedForRepair, peerOf } from '../../../failover/role/voters.ts';
@@ -137,8 +137,7 @@ const mayNeedCopy = (input: Input, facts: Facts, observed: Observed, rejoins: bo
 /** Whether its errant transactions are saved. That holds while the primary restarts and reports nothing. */
 const needsCopy = (context: RoleContext): boolean => {
   const { role, server } = context.present;
-  const record = lastKnown(role.roles)?.value;
-  const top = record && highestClaim(record);
+  const top = knownClaim(role);
   if (top === undefined || top.holder.instance === role.self.instance) return false;
   if (savedFile(context) === undefined || (server.replication?.io ?? 'stopped') !== 'stopped') return false;
   const primaryHas = executedForRepair(peerOf(role, top.holder.instance), context.input.service, top);

@@ -1,5 +1,6 @@
 /** The systemd timers that make a service's backups and verify them, outside the agent. Pure. */
 
+import { activeEpoch } from '../../../cluster/record/epochs.ts';
 import { backupsReport, turnIn } from '../../../cluster/reports/backups.ts';
 import { backupPeersOf } from '../../../failover/members/backup-turn.ts';
 import type { Facts } from '../../../model/facts.ts';
@@ -9,7 +10,6 @@ import type { Want } from '../../../model/want.ts';
 import { heading } from '../../common/desired-files.ts';
 import type { TimerFiles } from '../../common/desired-timer.ts';
 import { unitPathOf } from '../../common/desired-timer.ts';
-import { activeEpoch } from '../../common/replication/record.ts';
 import { command, note } from '../../common/replication/steps.ts';
 import { backupTurnNote, repositoryNote } from '../notes.ts';
 

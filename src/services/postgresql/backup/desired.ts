@@ -1,6 +1,7 @@
 /** What backups add to a PostgreSQL service: their stages, and what comes before a new database. Pure. */
 
 import { areAllUpgraded } from '../../../cluster/members/upgraded.ts';
+import { activeEpoch } from '../../../cluster/record/epochs.ts';
 import type { BaseFacts } from '../../../engine/profile/profile.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { backupUnitOf, locationOf } from '../../../model/repository.ts';
@@ -9,7 +10,6 @@ import { beginOfClone } from '../../common/clone-option.ts';
 import { textFile } from '../../common/desired-files.ts';
 import { stagesFor } from '../../common/desired-stage.ts';
 import { timerRemoval, timerWants, unitPathOf } from '../../common/desired-timer.ts';
-import { activeEpoch } from '../../common/replication/record.ts';
 import { beginOfRewind } from '../../common/replication/rewind.ts';
 import { absent, lasting } from '../../common/wants.ts';
 import type { Input } from '../options.ts';

@@ -1,6 +1,7 @@
 /** Replaces a member's data: by pg_rewind, from the repository, or by a copy. An order on disk drives it, and a unit of its own does the work. Pure. */
 
 import { nameOfVoter } from '../../../cluster/members/digest.ts';
+import { activeEpoch } from '../../../cluster/record/epochs.ts';
 import type { BaseFacts } from '../../../engine/profile/profile.ts';
 import { showProgress } from '../../../lib/quantity.ts';
 import { shellWord } from '../../../lib/shell.ts';
@@ -10,7 +11,6 @@ import { maxLagSeconds } from '../../../model/verdict.ts';
 import type { Want } from '../../../model/want.ts';
 import { textFile } from '../../common/desired-files.ts';
 import { commandOf } from '../../common/desired-unit.ts';
-import { activeEpoch } from '../../common/replication/record.ts';
 import { doStep, lasting, loadAndStart, stopUnit, waitFor } from '../../common/wants.ts';
 import { restoreScriptPath, restoreWants } from '../backup/desired-fill.ts';
 import { uniqueOf } from '../desired-data.ts';

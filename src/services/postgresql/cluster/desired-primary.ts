@@ -1,6 +1,7 @@
 /** The wants of the primary: its promotion, its quorum, the replicas' login, and its stop for a switchover. Pure. */
 
 import { nameOfVoter } from '../../../cluster/members/digest.ts';
+import { activeEpoch } from '../../../cluster/record/epochs.ts';
 import { historyName } from '../../../lib/postgresql-wal.ts';
 import { applicationTimeouts } from '../../../model/postgresql-session.ts';
 import { lastKnown } from '../../../model/reading.ts';
@@ -11,7 +12,6 @@ import type { DoWant, Want } from '../../../model/want.ts';
 import { noteActivation, withLease } from '../../common/replication/activation.ts';
 import type { Decided, ReplicationDriver } from '../../common/replication/driver.ts';
 import { inIncarnation, resigningNote, unattachedNote } from '../../common/replication/notes.ts';
-import { activeEpoch } from '../../common/replication/record.ts';
 import { beforeChange, closeSessions } from '../../common/replication/sessions.ts';
 import { evenPaused, refuse } from '../../common/wants.ts';
 import { uniqueOf } from '../desired-data.ts';

@@ -1,7 +1,7 @@
 /** The wants of a standby: it follows the primary, drains, or fetches from another replica. Pure. */
 
 import { isReader } from '../../../cluster/readers.ts';
-import { activationOf } from '../../../cluster/record/epochs.ts';
+import { activationOf, activeEpoch } from '../../../cluster/record/epochs.ts';
 import type { WitnessNote } from '../../../failover/lossless/testimony.ts';
 import { isCurrent } from '../../../failover/lossless/testimony.ts';
 import { historyName } from '../../../lib/postgresql-wal.ts';
@@ -12,7 +12,6 @@ import { delayOf } from '../../common/replication/delay.ts';
 import type { Decided } from '../../common/replication/driver.ts';
 import { untilInSync } from '../../common/replication/in-sync.ts';
 import { inIncarnation, isUnattached, unattachedNote, witnessNote } from '../../common/replication/notes.ts';
-import { activeEpoch } from '../../common/replication/record.ts';
 import { evenFull, evenPaused, refuse, stopUnit, waitFor } from '../../common/wants.ts';
 import { placesOf } from '../places.ts';
 import { delayWants, trimWants } from './desired-delay.ts';

@@ -1,5 +1,6 @@
 /** The stages of a member's server. They are a single server's, with the cluster's data, start and restarts. Pure. */
 
+import { activeEpoch } from '../../../cluster/record/epochs.ts';
 import { decideVoters } from '../../../cluster/voters/voters.ts';
 import { isTerminated } from '../../../failover/role/voters.ts';
 import type { Facts } from '../../../model/facts.ts';
@@ -10,7 +11,6 @@ import type { DesiredStage, FileWant, Want } from '../../../model/want.ts';
 import { programWants } from '../../common/desired-program.ts';
 import { ownStage } from '../../common/desired-stage.ts';
 import { create as createEntry } from '../../common/desired-steps.ts';
-import { activeEpoch } from '../../common/replication/record.ts';
 import { lasting, refuse, waitFor } from '../../common/wants.ts';
 import { beforeCreating } from '../backup/desired.ts';
 import { desired, extensionWants, groundWants } from '../desired.ts';

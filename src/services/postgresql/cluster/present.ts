@@ -1,9 +1,9 @@
 /** Builds the input of the role decision for a member, and what its agent publishes. Pure. */
 
 import { isReader } from '../../../cluster/readers.ts';
-import { activationOf } from '../../../cluster/record/epochs.ts';
+import { activationOf, activeEpoch } from '../../../cluster/record/epochs.ts';
 import { serviceReport } from '../../../cluster/reports/service.ts';
-import { addressOf } from '../../../cluster/voters/listed.ts';
+import { addressOf, voterIds } from '../../../cluster/voters/listed.ts';
 import { publishComing } from '../../../failover/change-over/report.ts';
 import { wantedDurability } from '../../../failover/lossless/origin.ts';
 import type { DurabilityReport } from '../../../failover/lossless/report.ts';
@@ -19,7 +19,6 @@ import { publishDelay } from '../../common/replication/delay.ts';
 import type { OwnServer } from '../../common/replication/in-sync.ts';
 import { isMuted, publishInSync } from '../../common/replication/in-sync.ts';
 import { activationIn, isUnattached, resigningNote } from '../../common/replication/notes.ts';
-import { activeEpoch, voterIds } from '../../common/replication/record.ts';
 import { roleInputOf } from '../../common/replication/role-input.ts';
 import { declinedOrder, inquiriesIn, ordersIn } from '../../common/replication/switchover.ts';
 import { defaultsOf, type Observed } from '../observed.ts';

@@ -2,6 +2,7 @@
 
 import * as z from 'zod';
 import { isReader } from '../../../cluster/readers.ts';
+import { activeEpoch } from '../../../cluster/record/epochs.ts';
 import { addressOf } from '../../../cluster/voters/listed.ts';
 import type { BaseFacts } from '../../../engine/profile/profile.ts';
 import type { WitnessNote } from '../../../failover/lossless/testimony.ts';
@@ -13,7 +14,6 @@ import { declareReport } from '../../../model/report.ts';
 import type { Voter } from '../../../model/roles.ts';
 import type { ServerView } from '../../common/replication/driver.ts';
 import { currentNote, witnessNote } from '../../common/replication/notes.ts';
-import { activeEpoch } from '../../common/replication/record.ts';
 import { isSeenClosed } from '../../common/replication/record-stage.ts';
 import { markerOf, type Observed } from '../observed.ts';
 import type { Input } from '../options.ts';

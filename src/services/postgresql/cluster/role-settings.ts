@@ -1,5 +1,7 @@
 /** The settings that make a server a primary, a replica or a draining standby. A reload applies them. Pure. */
 
+import { activeEpoch } from '../../../cluster/record/epochs.ts';
+import { voterIds } from '../../../cluster/voters/listed.ts';
 import { isNoted } from '../../../model/note.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { DoWant } from '../../../model/want.ts';
@@ -7,7 +9,6 @@ import { shareOf } from '../../common/desired-files.ts';
 import { mib } from '../../common/options.ts';
 import { limitSecondsOf } from '../../common/replication/backlog-option.ts';
 import { mutedVoters } from '../../common/replication/in-sync.ts';
-import { activeEpoch, voterIds } from '../../common/replication/record.ts';
 import { doStep } from '../../common/wants.ts';
 import { hashOf } from '../desired-files.ts';
 import { signalledNote } from '../notes.ts';

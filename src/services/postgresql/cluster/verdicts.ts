@@ -1,5 +1,6 @@
 /** The checks of a member's role, and its answer to load balancers. Pure. */
 
+import { activeEpoch } from '../../../cluster/record/epochs.ts';
 import type { BaseFacts } from '../../../engine/profile/profile.ts';
 import { windowAt } from '../../../model/maintenance.ts';
 import type { Reading } from '../../../model/reading.ts';
@@ -9,7 +10,6 @@ import { maxLagSeconds } from '../../../model/verdict.ts';
 import type { CheckVerdict } from '../../common/check-verdict.ts';
 import { defineCheck } from '../../common/check-verdict.ts';
 import { delayOf } from '../../common/replication/delay.ts';
-import { activeEpoch } from '../../common/replication/record.ts';
 import type { Recorded, RecordedRole } from '../../common/replication/recorded-role.ts';
 import { recordedRole } from '../../common/replication/recorded-role.ts';
 import { lagMeasure } from '../../common/verdicts.ts';

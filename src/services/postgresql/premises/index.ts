@@ -1,6 +1,5 @@
 /** The premises of a PostgreSQL cluster (docs/premises.md). */
-import { newestVoters } from '../../../cluster/voters/listed.ts';
-import { lastKnown } from '../../../model/reading.ts';
+import { knownVoters } from '../../../cluster/voters/listed.ts';
 import type { PremiseWatch } from '../../common/premises/index.ts';
 import { hasFoundCancels } from '../cluster/cancelled-commits.ts';
 import { serverOf } from '../cluster/reports.ts';
@@ -27,8 +26,7 @@ export const postgresqlPremises: PremiseWatch<
     if (part.kind === 'replica') return { broken: hiding };
     const always = [...hiding, ...unloggedTables(service, answers)];
     if (part.claim.lossless === undefined) return { broken: always };
-    const record = lastKnown(roles)?.value;
-    const voters = (record && newestVoters(record))?.members ?? [];
+    const voters = knownVoters({ roles });
     return {
       broken: [
         ...outsideStandbys(answers, voters),

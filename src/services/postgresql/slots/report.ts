@@ -1,6 +1,7 @@
 /** What members tell each other about failover slots, and who takes part in carrying them. Pure. */
 
 import * as z from 'zod';
+import { voterIds } from '../../../cluster/voters/listed.ts';
 import type { BaseFacts } from '../../../engine/profile/profile.ts';
 import { serverReport } from '../../../failover/role/server-report.ts';
 import { type SlotDetails, slotDetailsReport } from '../../../failover/switchover/slots.ts';
@@ -9,7 +10,6 @@ import { field } from '../../../model/fields.ts';
 import { peerStatus } from '../../../model/peer.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { declareReport, type Published } from '../../../model/report.ts';
-import { voterIds } from '../../common/replication/record.ts';
 import { standbyName } from '../cluster/connection.ts';
 import type { ServerState } from '../cluster/observed.ts';
 import { holderReport, isHolder, memberOf } from '../cluster/reports.ts';

@@ -1,7 +1,7 @@
 /** The settings by which replicas copy failover slots, and a primary holds changes back until no failover can take them back. Pure. */
 
+import { activeEpoch } from '../../../cluster/record/epochs.ts';
 import { mutedVoters } from '../../common/replication/in-sync.ts';
-import { activeEpoch } from '../../common/replication/record.ts';
 import { standbyName } from '../cluster/connection.ts';
 import { serverOf } from '../cluster/reports.ts';
 import { asked } from '../settings.ts';

@@ -1,5 +1,6 @@
 /** Asks the servers of a physical standby's source, as its receiver would, and reads the order of `agent cutover`. */
 
+import { activeEpoch } from '../../../cluster/record/epochs.ts';
 import type { ServicePorts } from '../../../engine/profile/ports.ts';
 import type { BaseFacts } from '../../../engine/profile/profile.ts';
 import { isMoving } from '../../../failover/election/outage.ts';
@@ -8,7 +9,6 @@ import { messageOf } from '../../../lib/message.ts';
 import { parseLsn } from '../../../lib/postgresql-wal.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { markerReader } from '../../common/marker-file.ts';
-import { activeEpoch } from '../../common/replication/record.ts';
 import type { CutoverOrder, MemberSeen, Outside, Survey } from '../cluster/observed.ts';
 import { leadSetting, memberPlacesOf, readerSetting } from '../cluster/places.ts';
 import { positionAt } from '../cluster/position.ts';

@@ -5,7 +5,7 @@
  */
 
 import { nameOfVoter } from '../../../../cluster/members/digest.ts';
-import { lastActivated } from '../../../../cluster/record/epochs.ts';
+import { activeEpoch } from '../../../../cluster/record/epochs.ts';
 import type { VotersDecision } from '../../../../cluster/voters/listed.ts';
 import { decideVoters } from '../../../../cluster/voters/voters.ts';
 import { majorityLost, remainingVoters, whyOff } from '../../../../failover/claim/remaining-voters.ts';
@@ -118,9 +118,8 @@ const restoresHere = (which: string, others: readonly Voter[], reportOf: (voter:
 export const beginningOf = (input: Input, facts: Facts, observed: Observed): Beginning | undefined => {
   const { service, config } = input;
   const which = beginOf(input, facts);
-  const record = lastKnown(facts.roles)?.value;
   if (which === undefined || !awaitsData(input, facts, observed)) return undefined;
-  if (record !== undefined && lastActivated(record) !== undefined) return undefined;
+  if (activeEpoch(facts) !== undefined) return undefined;
   if (facts.roles.kind === 'unknown')
     return waitBecause('the role store is read', ['the role store'], facts.roles.because);
   const voters = decideVoters(facts, config);

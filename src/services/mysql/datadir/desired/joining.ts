@@ -3,13 +3,12 @@
  * give a copy. Each pass checks that again during the fetch, and once more before the backup is used, because the primary may
  * have changed. If the backup is rejected, the reason is noted and the member gets a copy instead. Pure.
  */
-import { highestClaim } from '../../../../cluster/record/epochs.ts';
+import { knownClaim } from '../../../../cluster/record/epochs.ts';
 import { showMoment } from '../../../../lib/moment.ts';
 import { showDuration, showSize } from '../../../../lib/quantity.ts';
 import type { CopyProgress, JoiningBackup } from '../../../../model/copy.ts';
 import type { Facts } from '../../../../model/facts.ts';
 import { peerStatus } from '../../../../model/peer.ts';
-import { lastKnown } from '../../../../model/reading.ts';
 import { backoffLeft } from '../../desired/backoff.ts';
 import type { Dialect } from '../../dialect/dialect.ts';
 import { parseBinlogState, unnamedIn } from '../../gtid/mariadb-state.ts';
@@ -113,8 +112,7 @@ const unwatched = (
   { facts, stage }: Pick<DatadirInput, 'facts' | 'stage'>,
   made: number,
 ): JoiningVerdict | undefined => {
-  const record = lastKnown(facts.roles)?.value;
-  const primary = record && highestClaim(record)?.holder.instance;
+  const primary = knownClaim(facts)?.holder.instance;
   const { executed, watchedSince: since } = donorReportOf(peerStatus(facts, primary), stage);
   if (executed === undefined || since === undefined)
     return {

@@ -4,10 +4,10 @@
  * requires a copy never starts blank. Pure.
  */
 
-import { highestClaim } from '../../../../cluster/record/epochs.ts';
+import { knownClaim } from '../../../../cluster/record/epochs.ts';
 import { orderInForce } from '../../../../failover/upgrade/order.ts';
 import type { Facts } from '../../../../model/facts.ts';
-import { lastKnown, type Reading } from '../../../../model/reading.ts';
+import type { Reading } from '../../../../model/reading.ts';
 import type { RequiredCopy } from '../../../../model/rebuild.ts';
 import type { UpgradeOrder } from '../../../../model/upgrade.ts';
 import { maxLagSeconds } from '../../../../model/verdict.ts';
@@ -153,9 +153,8 @@ export const seedFrom = (
   { cluster, incarnation }: { readonly cluster: string; readonly incarnation: string },
   copy = rebuildNote(service).read(facts.state).copy,
 ): Seed => {
-  const record = lastKnown(facts.roles)?.value;
   return decideSeed({
-    writer: record && highestClaim(record)?.holder.instance,
+    writer: knownClaim(facts)?.holder.instance,
     source,
     dialect,
     peers: facts.peers.map(({ instance, address, status }) => {

@@ -1,9 +1,8 @@
 /** Makes a replica acknowledge the primary's commits, and notes when it is a witness of them (docs/durability.md). Pure. */
 
-import { highestClaim } from '../../../../cluster/record/epochs.ts';
+import { knownClaim } from '../../../../cluster/record/epochs.ts';
 import { isCurrent } from '../../../../failover/lossless/testimony.ts';
 import { isGone } from '../../../../failover/role/voters.ts';
-import { lastKnown } from '../../../../model/reading.ts';
 import { staleAfterMs } from '../../../../model/report.ts';
 import type { Want } from '../../../../model/want.ts';
 import { isMuted, isStandIn } from '../../../common/replication/in-sync.ts';
@@ -20,10 +19,8 @@ import { notesOf, wantedOf } from '../durability.ts';
 import type { ReplicaContext, RoleContext } from './context.ts';
 import { isPrimaryWritable } from './stranded.ts';
 
-export const isLossless = ({ facts }: Pick<ReplicaContext, 'facts'>): boolean => {
-  const record = lastKnown(facts.roles)?.value;
-  return record !== undefined && highestClaim(record)?.lossless !== undefined;
-};
+export const isLossless = ({ facts }: Pick<ReplicaContext, 'facts'>): boolean =>
+  knownClaim(facts)?.lossless !== undefined;
 
 /** The number of the newest list of voters, if this host is on it. A host that has left the group is about to lose its vote. */
 const votesIn = ({ present: { role } }: ReplicaContext): number | undefined =>

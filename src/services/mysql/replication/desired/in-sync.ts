@@ -2,7 +2,7 @@
 
 import { isReader } from '../../../../cluster/readers.ts';
 import { lastActivated, sameHolder } from '../../../../cluster/record/epochs.ts';
-import { newestVoters } from '../../../../cluster/voters/listed.ts';
+import { knownVoters } from '../../../../cluster/voters/listed.ts';
 import type { BaseFacts } from '../../../../engine/profile/profile.ts';
 import { decideRole } from '../../../../failover/role/decide.ts';
 import type { Facts } from '../../../../model/facts.ts';
@@ -64,8 +64,7 @@ const locksAt = ({ facts, present }: RoleContext, address: string): readonly Loc
   replicationUsers(facts, present.server).map((user) => ({ user, address }));
 
 const primaryOf = (context: RoleContext, { locks, connections, position }: Lockout): Primary => {
-  const record = lastKnown(context.facts.roles)?.value;
-  const voters = (record && newestVoters(record)?.members) ?? [];
+  const voters = knownVoters(context.facts);
   const sendsTo = connections.filter(({ isSender }) => isSender).map(({ address }) => address);
   // A lock proves nothing where replicas connect from other addresses than the record has.
   const isDirect = voters.some(({ address }) => sendsTo.includes(address));

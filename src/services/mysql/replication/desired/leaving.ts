@@ -1,6 +1,6 @@
 /** The wants of the old primary and its replicas while the primary moves (the successor rule in docs/internals/protocol.md). Pure. */
 
-import { highestClaim } from '../../../../cluster/record/epochs.ts';
+import { knownClaim } from '../../../../cluster/record/epochs.ts';
 import { sessionsNote } from '../../../../failover/switchover/sessions.ts';
 import { lastKnown } from '../../../../model/reading.ts';
 import type { Want } from '../../../../model/want.ts';
@@ -73,8 +73,7 @@ export const disconnectWants = (
   { epoch, because }: Omit<Decided<'disconnect'>, 'kind'>,
 ): readonly Want[] => {
   const notes = fencedNote(context.input.service).write(inIncarnation(context.facts, { epoch }));
-  const record = lastKnown(context.facts.roles)?.value;
-  const top = record && highestClaim(record);
+  const top = knownClaim(context.facts);
   // Until another server has claimed, Orchestrator may undo its takeover and make this one writable again.
   const mayStay = top?.epoch === epoch && top.lossless !== undefined;
   return [

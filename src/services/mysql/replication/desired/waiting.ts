@@ -1,7 +1,6 @@
 /** Switches whether this server's commits wait for replicas (docs/durability.md). Only a primary's may. Pure. */
-import { highestClaim } from '../../../../cluster/record/epochs.ts';
+import { knownClaim } from '../../../../cluster/record/epochs.ts';
 import { serverReport } from '../../../../failover/role/server-report.ts';
-import { lastKnown } from '../../../../model/reading.ts';
 import type { Want } from '../../../../model/want.ts';
 import { sql, waitFor } from '../../desired/steps.ts';
 import { startWaiting, stopWaiting, type Waiting } from '../../dialect/semi-sync.ts';
@@ -25,8 +24,7 @@ const hasReplica = ({ input, facts, present }: RoleContext): boolean =>
 /** How the holder of the highest epoch is to wait; undefined if it is not. */
 export const waitingOf = (context: RoleContext): Waiting | undefined => {
   const { input, facts, present } = context;
-  const record = lastKnown(facts.roles)?.value;
-  const lossless = record && highestClaim(record)?.lossless;
+  const lossless = knownClaim(facts)?.lossless;
   if (lossless !== undefined) return lossless;
   // MySQL loads the plugin at its start. Until its pending restart, a server must still become writable and count as
   // healthy.
