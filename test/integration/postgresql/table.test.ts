@@ -247,6 +247,19 @@ describe.for([15, 17])('PostgreSQL %i', { timeout: 300_000 }, (version) => {
     },
   );
 
+  it("changes nothing if an owner's function creates something with what the owner was lent", async () => {
+    const { replace, sql, dump } = await shop(`CREATE SCHEMA vault; GRANT USAGE ON SCHEMA vault TO shop;
+      CREATE FUNCTION tidy() RETURNS bool LANGUAGE plpgsql AS $$ BEGIN
+        IF has_schema_privilege('vault', 'CREATE') THEN CREATE OR REPLACE FUNCTION vault.extra() RETURNS int RETURN 1; END IF;
+        RETURN true; END $$;
+      CREATE TABLE vault.ledger (id int CHECK (public.tidy())); ALTER TABLE vault.ledger OWNER TO shop;
+      SET ROLE shop; INSERT INTO vault.ledger VALUES (1)`);
+    await sql('DELETE FROM vault.ledger');
+    const before = await dump();
+    await expect(replace('vault.ledger')).rejects.toMatchObject(refusal('function vault.extra()'));
+    expect(await dump()).toBe(before);
+  });
+
   it('leaves nothing behind when it is interrupted', async () => {
     const { load, sql, dump } = await shop();
     await sql('DELETE FROM orders');

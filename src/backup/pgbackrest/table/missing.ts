@@ -45,9 +45,8 @@ export const defineCopy = async (
   const oid = await restored.value(`SELECT ${literal(table.name)}::regclass::oid`);
   await restored.ask(`ALTER TABLE IF EXISTS ${copy} RENAME TO ${moved}`);
   const original = String(await restored.value(`SELECT ${oid}::regclass`));
-  await changeTable(restored, original, [
-    `CREATE TABLE ${copy} (LIKE ${original} INCLUDING ALL EXCLUDING CONSTRAINTS EXCLUDING IDENTITY EXCLUDING STATISTICS)`,
-  ]);
+  const create = `CREATE TABLE ${copy} (LIKE ${original} INCLUDING ALL EXCLUDING CONSTRAINTS EXCLUDING IDENTITY EXCLUDING STATISTICS)`;
+  await changeTable(restored, original, [create], { creates: [copy] });
   await keepPrivate(restored, copy, table);
   for (const { column } of await sequencesOf(restored, copy))
     await changeTable(restored, copy, [`ALTER TABLE ${copy} ALTER ${identifier(column)} DROP DEFAULT`]);
@@ -189,7 +188,8 @@ export const prepareMissing = async (
     }
     const text = await dump(work, restored, namesOf(batch));
     const homes = rights.filter(({ name }) => namesOf(batch).includes(name)).map(({ schema }) => schema);
-    creations.push(() => changeAs(live, owner, { schemas: homes }, [text, ...attach]));
+    const needs = { schemas: homes, creates: namesOf(batch) };
+    creations.push(() => changeAs(live, owner, needs, [text, ...attach]));
   }
   return {
     create: async () => {

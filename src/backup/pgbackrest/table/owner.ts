@@ -2,6 +2,7 @@
 import { changeAsOwner, type OwnersSql } from '../../../host/sql/postgres-owner.ts';
 import type { PostgresSession } from '../../../host/sql/postgres-session.ts';
 import { literal } from '../../../lib/postgresql-quote.ts';
+import { OperatorError } from '../../../model/errors.ts';
 import { treeOf } from './definition.ts';
 
 /** What the statements use. All names are quoted for SQL. */
@@ -10,6 +11,8 @@ export interface Needs {
   readonly table?: string;
   /** Where they create tables. */
   readonly schemas?: readonly string[];
+  /** The tables and sequences that they create. */
+  readonly creates?: readonly string[];
   /** The table that a foreign key refers to. */
   readonly parent?: string;
   /** A trigger's function, with its brackets. */
@@ -38,9 +41,22 @@ const loansQuery = (role: string, { table, schemas = [], parent, routine }: Need
       FROM own WHERE relforcerowsecurity`;
 };
 
+/** The role's objects in the schemas in which it may create none. Those that belong to a table come and go with its definition. */
+const enclavesQuery = (role: string, { creates = [] }: Needs): string =>
+  `SELECT pg_describe_object(classid, objid, 0) AS what FROM pg_shdepend s JOIN pg_depend d USING (classid, objid)
+    WHERE dbid = (SELECT oid FROM pg_database WHERE datname = current_database())
+      AND (s.refobjid, s.deptype) = (${literal(role)}::regrole, 'o') AND classid <> 'pg_statistic_ext'::regclass
+      AND CASE WHEN d.refclassid = 'pg_namespace'::regclass THEN NOT has_schema_privilege(s.refobjid, d.refobjid, 'CREATE') END
+      AND NOT EXISTS (SELECT FROM pg_depend i WHERE (i.classid, i.objid, i.deptype) = (s.classid, s.objid, 'i'))
+      AND NOT EXISTS (SELECT FROM unnest(ARRAY[${creates.map(literal).join()}]::text[]) AS name
+        WHERE (classid, objid) = ('pg_class'::regclass, to_regclass(name)))`;
+
 type Statements = readonly (string | OwnersSql)[];
 
-/** Outside a transaction, a failure leaves the loans in place. That is for the private server. */
+/**
+ * Other sessions never see the loans, but the owner's functions run with them. So the change fails if they have left anything
+ * behind. Outside a transaction, a failure leaves the loans in place. That is for the private server.
+ */
 export const changeAs = async (
   session: PostgresSession,
   role: string,
@@ -50,9 +66,21 @@ export const changeAs = async (
   const due = statements.filter((one) => one !== '');
   if (due.length === 0) return;
   const loans = await session.ask<{ lend: string; reclaim: string }>(loansQuery(role, needs));
+  const enclaves = async (): Promise<ReadonlySet<string>> => {
+    const rows = loans.length === 0 ? [] : await session.ask<{ what: string }>(enclavesQuery(role, needs));
+    return new Set(rows.map(({ what }) => what));
+  };
+  const before = await enclaves();
   await session.ask(...loans.map(({ lend }) => lend));
   await changeAsOwner(session, role, due);
   await session.ask(...loans.map(({ reclaim }) => reclaim));
+  const planted = [...(await enclaves()).difference(before)];
+  if (planted.length > 0)
+    throw new OperatorError(
+      'refused',
+      `code of the role ${role} tried to create ${planted.join(', ')}, where that role may create nothing`,
+      "look at the functions in the table's checks and indexes; agent restore --into gives you the rows without them",
+    );
 };
 
 /** The table's owner; or a partition's, if the table is a superuser's. Undefined if there is no such table. */

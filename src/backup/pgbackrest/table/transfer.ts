@@ -149,8 +149,10 @@ const stageAll = async (transfer: Transfer): Promise<readonly Load[]> => {
 
 const keepAside = async (live: Database, { origin, aside }: Load): Promise<void> => {
   const [table = origin.table] = await relationsOf(live, origin.table.name);
-  await changeTable(live, table.name, [ownersSql`CREATE TABLE ${sqlName(aside)} AS TABLE ${rowsOf(table)}`]);
-  await keepPrivate(live, sqlName(aside), table);
+  const copy = sqlName(aside);
+  const create = ownersSql`CREATE TABLE ${copy} AS TABLE ${rowsOf(table)}`;
+  await changeTable(live, table.name, [create], { creates: [copy] });
+  await keepPrivate(live, copy, table);
 };
 
 const compare = async ({ live, doing }: Transfer, { name, origin, checksums }: Load): Promise<void> => {
