@@ -1,7 +1,8 @@
 /** The difference of two configurations. It shows the names of secrets, and hides what may be a value. */
 import { unifiedDiff } from '../lib/diff.ts';
+import { type ByName, differing } from '../model/in-force.ts';
 import { parseConfigDocument } from './document.ts';
-import { leavesOf, valueAt } from './path.ts';
+import { leavesOf, showPath, valueAt } from './path.ts';
 
 const endOfValue = String.raw`(?=\s*(?:[,}]|$)|\s+#)`;
 
@@ -40,3 +41,14 @@ const harmlessIn = (text: string): RegExp => {
 
 export const configurationDiff = (path: string, before: string | undefined, after: string): string =>
   unifiedDiff(path, before, after, harmlessIn);
+
+const valuesOf = (text: string): ByName =>
+  Object.fromEntries(
+    leavesOf(parseConfigDocument({ path: '', text }).value ?? {}).map(({ path, value }) => [
+      showPath(path),
+      JSON.stringify(value),
+    ]),
+  );
+
+export const changedKeys = (before: string, after: string): readonly string[] =>
+  differing(valuesOf(before), valuesOf(after));

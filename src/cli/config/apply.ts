@@ -1,6 +1,6 @@
 /** `agent config get`, `apply` and `rollback`. The store is written with the caller's rights; members only validate and report. */
 import { gzipSync } from 'node:zlib';
-import { configurationDiff } from '../../config/diff.ts';
+import { changedKeys, configurationDiff } from '../../config/diff.ts';
 import { parseConfigDocument } from '../../config/document.ts';
 import { loadDocuments, sourceOfVersion } from '../../config/load.ts';
 import { valueAt } from '../../config/path.ts';
@@ -159,6 +159,34 @@ const change = async (ctx: CommandContext, to: Destination, file: SourceFile): P
   );
 };
 
+/** How far back the origin of a file is looked for. S3 takes a request for each version. */
+const recentVersions = 20;
+
+/**
+ * A file does not say which version it was made from, but it differs least from that one. The very settings of an earlier version
+ * are a way back, and a version that has failed is there to be undone.
+ */
+const refuseOutdated = async ({ store, newest, status }: Destination, file: SourceFile): Promise<void> => {
+  if (newest === undefined || parseConfigDocument(file).value === undefined) return;
+  const changed = changedKeys(newest.text, file.text);
+  // It takes a change of its own, and one that is undone.
+  if (changed.length < 2) return;
+  let base = { version: newest, keys: changed, later: 0 };
+  let later = 0;
+  for await (const version of store.history()) {
+    const keys = changedKeys(version.text, file.text);
+    if (keys.length < base.keys.length) base = { version, keys, later };
+    if (++later === recentVersions) break;
+  }
+  if (base.keys.length === 0 || base.later <= (status?.state === 'failed' ? 1 : 0)) return;
+  const undone = changed.filter((key) => !base.keys.includes(key));
+  throw new OperatorError(
+    'refused',
+    `${file.path} seems to be made from version ${base.version.id}, and would undo later changes to ${undone.join(', ')}; nothing was stored`,
+    `repeat your edit on the text of agent config get, or undo them on purpose: add --expect=${shellWord(newest.id)}`,
+  );
+};
+
 export const apply = async (ctx: CommandContext): Promise<Exit> => {
   const [, path] = ctx.args;
   if (path === undefined) throw new UsageError('config apply needs a FILE', 'config');
@@ -181,6 +209,7 @@ export const apply = async (ctx: CommandContext): Promise<Exit> => {
       `version ${newest.id} is still being rolled out, and nothing was stored`,
       `wait with agent config status --wait, or replace it: add --expect=${shellWord(newest.id)}`,
     );
+  if (ctx.options['expect'] === undefined) await refuseOutdated(to, file).catch(asCaller);
   return change(ctx, to, file);
 };
 

@@ -1,10 +1,7 @@
 /** What a member says about its stored configuration: `agent config status` and `history`. */
-import { parseConfigDocument } from '../../config/document.ts';
-import { sourceOfVersion } from '../../config/load.ts';
-import { leavesOf, showPath } from '../../config/path.ts';
+import { changedKeys } from '../../config/diff.ts';
 import { openStored } from '../../daemon/wiring/stored.ts';
 import { OperatorError } from '../../model/errors.ts';
-import { type ByName, differing } from '../../model/in-force.ts';
 import type { OverviewReport } from '../../model/overview.ts';
 import { docPage } from '../../model/remedies.ts';
 import { type ConfigVersion, isSameVersion } from '../../model/stored-config.ts';
@@ -50,14 +47,6 @@ export const statusReader = async (ctx: CommandContext): Promise<() => Promise<C
   return () => readStatus(ctx, stored);
 };
 
-const valuesOf = (version: ConfigVersion): ByName =>
-  Object.fromEntries(
-    leavesOf(parseConfigDocument(sourceOfVersion(version)).value ?? {}).map(({ path, value }) => [
-      showPath(path),
-      JSON.stringify(value),
-    ]),
-  );
-
 export const readHistory = async (ctx: CommandContext): Promise<ConfigHistory> => {
   const { store, trials, address } = await needStored(ctx);
   const all = await Array.fromAsync(store.history());
@@ -65,7 +54,7 @@ export const readHistory = async (ctx: CommandContext): Promise<ConfigHistory> =
   for (const [n, version] of all.entries()) {
     const { id, at, by } = version;
     const before = all[n + 1];
-    const keys = before && differing(valuesOf(before), valuesOf(version));
+    const keys = before && changedKeys(before.text, version.text);
     versions.push({ version: id, at, by, trial: await trials.outcome(version), keys });
   }
   return { schema: 'hostkeel/config-history/1', store: address, versions };
