@@ -28,6 +28,8 @@ export interface Origin {
   readonly defaults: number;
   /** Its data came from a server that no agent had set up. */
   readonly adopted: boolean;
+  /** With `adopted`, and only in the claim: the server had no certificate that clients could have pinned. */
+  readonly hadNoCertificate?: true;
 }
 
 export interface ClaimEntry {
@@ -187,6 +189,8 @@ export interface OnceEntry {
   readonly at: string;
   /** The result, if the task was to decide this. */
   readonly origin?: PulsarOrigin;
+  /** Of a change-over: it brings TLS, also to adopted data. */
+  readonly tls?: true;
 }
 
 /** The task whose entry begins a cluster's change-over (the change-over rule in docs/internals/protocol.md). */

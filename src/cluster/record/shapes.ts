@@ -72,7 +72,9 @@ export const isStoredClaim = entryGuard<StoredClaim>({
   takeover: z.optional(z.boolean()),
   adopted: z.optional(z.boolean()),
   terms: z.optional(termsShape),
-  origin: z.optional(z.object({ defaults: count, adopted: z.boolean() })),
+  origin: z.optional(
+    z.object({ defaults: count, adopted: z.boolean(), hadNoCertificate: z.optional(z.literal(true)) }),
+  ),
   safeDefaults: z.optional(z.literal(true)),
   lossless: z.optional(z.object({ acks: count })),
   unproved: z.optional(line),
@@ -169,4 +171,5 @@ export const isOnce = entryGuard<OnceEntry>({
   instance,
   at: line,
   origin: pulsarOrigin.exactOptional(),
+  tls: z.literal(true).exactOptional(),
 });

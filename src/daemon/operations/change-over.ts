@@ -114,6 +114,7 @@ export class ChangeOver {
       epoch: 1,
       instance: own.instance,
       at,
+      ...(coming.includes('tls') && { tls: true }),
     });
     const result = await roles?.store(own.incarnation).create(key, value, limits());
     roles?.expire();

@@ -12,10 +12,13 @@ const reportsOf = ({ peers }: Facts, own: PeerStatus) =>
   [own, ...peers.map(({ status }) => status)].flatMap((status) => changeOverReport.ofEach(status?.services));
 
 /** What the change-over would change on any host. Undefined if this host's database awaits none. */
-export const comingChanges = (facts: Facts, own: PeerStatus): readonly Change[] | undefined =>
-  changeOverReport.ofEach(own.services).some(({ coming }) => coming !== undefined)
-    ? changes.filter((change) => reportsOf(facts, own).some(({ coming }) => coming?.includes(change)))
-    : undefined;
+export const comingChanges = (facts: Facts, own: PeerStatus): readonly Change[] | undefined => {
+  if (changeOverReport.ofEach(own.services).every(({ coming }) => coming === undefined)) return undefined;
+  const reports = reportsOf(facts, own);
+  return changes
+    .filter((change) => reports.some(({ coming }) => coming?.includes(change)))
+    .filter((change) => change !== 'tls' || !reports.some(({ keepsCertificate }) => keepsCertificate));
+};
 
 /** An outdated agent would undo these, or stand in their way. So they wait until a new host would get this release. */
 export const needsNewImage = (coming: readonly Change[]): boolean =>

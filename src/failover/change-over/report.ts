@@ -19,6 +19,9 @@ export const changeOverReport = declareReport("A database's change-over to the p
     .object({ opens: z.number(), closes: z.number() })
     .describe('the maintenance window that is open, or else the next, Unix ms'),
   restartsToChange: field.flag('it has begun, and the server has to restart for it'),
+  keepsCertificate: field.flag(
+    'the adopted data gets no TLS by default: clients may pin a certificate of its own',
+  ),
   awaitsLossless: field.flag('the agent does not vote, because commits have yet to become lossless'),
 });
 
@@ -36,7 +39,7 @@ export const publishComing = (
   const before = settingsOf(record);
   const after = settingsOf({
     ...record,
-    once: [{ v: 1, service: changeOverTask, epoch: 1, instance: '', at: '' }],
+    once: [{ v: 1, service: changeOverTask, epoch: 1, instance: '', at: '', tls: true }],
   });
   const coming = changes.filter((change) => before[change] !== after[change]);
   return changeOverReport.write({

@@ -65,7 +65,7 @@ export const tlsOption = z
   .union([mode, whole])
   .optional()
   .describe(
-    'on: members verify and encrypt their connections, and clients may; require: clients must; absent: on, but off for adopted data',
+    'on: members verify and encrypt their connections, and clients may; require: clients must; absent: on, but off for adopted data that has a certificate',
   );
 
 export type TlsOption = z.output<typeof tlsOption>;

@@ -1,7 +1,7 @@
 /** What a change-over means for this server (the change-over rule in docs/internals/protocol.md). Pure. */
-import { changeOverOf } from '../../cluster/record/change-over.ts';
+import { changeOverOf, hasSafeDefaults } from '../../cluster/record/change-over.ts';
 import { changeOverReport, publishComing, type Settings } from '../../failover/change-over/report.ts';
-import { wantedDurability } from '../../failover/lossless/origin.ts';
+import { isAdopted, wantedDurability } from '../../failover/lossless/origin.ts';
 import { waitsForTwo } from '../../failover/lossless/terms.ts';
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
@@ -10,7 +10,7 @@ import type { RoleRecord } from '../../model/roles.ts';
 import type { Observed, ServerState } from './observed.ts';
 import type { Input } from './options.ts';
 import { awaitsLossless, isByAgents, mayWaitForTwo } from './replication/failover-option.ts';
-import { tlsModeOf } from './tls/mode.ts';
+import { certificateSettings, hasTlsByDefault, mayBePinned, tlsModeOf } from './tls/mode.ts';
 
 const isLossless = ({ options: { durability, fencing } }: Input, record: RoleRecord | undefined): boolean =>
   wantedDurability({ option: durability, fencing }, record) === 'lossless';
@@ -24,6 +24,13 @@ export const lacksPlugins = (input: Input, record: RoleRecord | undefined, serve
 
 const lacksTls = ({ options }: Input, record: RoleRecord | undefined, server: ServerState): boolean =>
   server.networking && !server.offersTls && options.tls === undefined && tlsModeOf(options, record) !== 'off';
+
+/** Until the change-over, each server speaks for itself. Then the record has decided. */
+const keepsCertificate = ({ options }: Input, record: RoleRecord, { dialect, server }: Observed): boolean =>
+  options.tls === undefined &&
+  certificateSettings(options.settings).length === 0 &&
+  isAdopted(record) &&
+  (hasSafeDefaults(record) ? !hasTlsByDefault(record) : mayBePinned(dialect, lastKnown(server)?.value));
 
 export const publishChangeOver = (input: Input, { roles, at }: Facts, observed: Observed): Published => {
   const record = lastKnown(roles)?.value;
@@ -43,6 +50,7 @@ export const publishChangeOver = (input: Input, { roles, at }: Facts, observed: 
     ...publishComing(record, settingsOf, input.options.maintenance_window, at.wall),
     ...changeOverReport.write({
       restartsToChange: restarts || undefined,
+      keepsCertificate: (record && keepsCertificate(input, record, observed)) || undefined,
       awaitsLossless: awaitsLossless(input, record) || undefined,
     }),
   };

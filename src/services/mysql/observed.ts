@@ -166,6 +166,8 @@ export interface ServerState {
   readonly networking: boolean;
   /** It was started with the certificate of the option tls. */
   readonly offersTls?: true;
+  /** It was started with another one. */
+  readonly hasOwnCertificate?: true;
   readonly requiresTls?: true;
   /** MariaDB with a plugin that validates passwords, and strict_password_validation. */
   readonly refusesHashes?: true;

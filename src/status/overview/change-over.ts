@@ -56,5 +56,10 @@ export const changeOverRemarks = (
       ? []
       : [`upgrade the agent on ${outdated}: it replicates, but is not chosen as the primary`]),
     ...(restarting === '' ? [] : [`the change-over needs a restart of the server on ${restarting}: ${how}`]),
+    ...(hosts.some(({ status }) => changeOverReport.anyAge(status, service).keepsCertificate)
+      ? [
+          `the members do not verify each other, because clients may pin the adopted server's certificate: set tls: on, or tls: off (${docPage('mysql/tls')})`,
+        ]
+      : []),
   ];
 };

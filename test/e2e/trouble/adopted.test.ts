@@ -7,6 +7,7 @@ import { agent, sentenceOf, sql, until, untilConverged } from '../../../lab/clus
 import { wordsOf } from '../../../lab/cluster/server.ts';
 import { primaryHostOf, untilStreamed, untilTopologyIs } from '../../../lab/cluster/standing.ts';
 import { forClusters } from '../../../lab/image/baked.ts';
+import { tlsPaths } from '../../../src/services/mysql/tls/paths.ts';
 
 const yaml = hurried(agentYaml);
 
@@ -77,6 +78,19 @@ it.each(['mariadb', 'mysql'] as const)(
     await untilConverged(hosts, 400_000);
     expect((await primaryHostOf(hosts)).name).toBe(old.name);
     for (const host of hosts) expect(await sql(host, 'SELECT SUM(id) FROM shop.orders')).toBe('10');
+
+    // Debian's MariaDB has no certificate. MySQL has made one, which its clients may pin.
+    const certificate = await sql(old, 'SELECT @@ssl_cert');
+    if (server === 'mariadb') {
+      expect(certificate).toBe(tlsPaths.server);
+      for (const host of hosts.filter((one) => one !== old))
+        await expect
+          .poll(() => host.run(['mariadb', '-e', String.raw`SHOW REPLICA STATUS\G`]), { timeout: 120_000 })
+          .toContain('Master_SSL_Verify_Server_Cert: Yes');
+    } else {
+      expect(certificate).toBe('server-cert.pem');
+      expect((await agent(old, 'status')).stdout).toContain("may pin the adopted server's certificate");
+    }
 
     await untilTopologyIs(cluster, old);
     const planned = () => agent(old, 'switchover', '--dry-run');

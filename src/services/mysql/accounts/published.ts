@@ -2,7 +2,7 @@
 
 import * as z from 'zod';
 import { serviceReport } from '../../../cluster/reports/service.ts';
-import { factsOf } from '../../../failover/lossless/origin.ts';
+import { factsOf, isAdopted } from '../../../failover/lossless/origin.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { field } from '../../../model/fields.ts';
 import { lastKnown } from '../../../model/reading.ts';
@@ -41,7 +41,9 @@ export const publishLogins = ({ service, options }: Input, observed: Observed, f
   const record = lastKnown(facts.roles)?.value;
   const isOff = tlsModeOf(options, record) === 'off';
   // An outsider may use the accounts of a cluster that began without TLS, and nobody has asked to lock it out.
-  const isOpen = options.tls === undefined && (record?.writers.length ?? 0) > 0 && !factsOf(record).hadTls;
+  const beganPlain =
+    record !== undefined && record.writers.length > 0 && (isAdopted(record) || !factsOf(record).hadTls);
+  const isOpen = options.tls === undefined && beganPlain;
   // A new host begins to verify when it hears from the others. Until then it must not lower the requirement.
   const isStarting = observed.clientMeets === 'none' && lastKnown(observed.server)?.value.networking !== true;
   const meets = isStarting ? undefined : observed.clientMeets;

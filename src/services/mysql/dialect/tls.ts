@@ -13,8 +13,11 @@ export const reloadTls = { mariadb: ['FLUSH LOCAL SSL'], mysql: ['ALTER INSTANCE
 export const tlsColumns =
   ' @@global.ssl_cert AS ssl_cert, @@global.require_secure_transport AS requires_tls,';
 
-export const readServerTls = (row: Row | undefined): { offersTls?: true; requiresTls?: true } => ({
+export const readServerTls = (
+  row: Row | undefined,
+): { offersTls?: true; hasOwnCertificate?: true; requiresTls?: true } => ({
   ...(text(row, 'ssl_cert') === tlsPaths.server && { offersTls: true }),
+  ...(!['', tlsPaths.server].includes(text(row, 'ssl_cert')) && { hasOwnCertificate: true }),
   ...(flag(row, 'requires_tls') && { requiresTls: true }),
 });
 

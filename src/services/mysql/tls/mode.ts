@@ -1,8 +1,8 @@
 /** Derives the TLS mode that a cluster is to have from its options and its origin. Pure. */
 
-import { hasSafeDefaults } from '../../../cluster/record/change-over.ts';
+import { changeOverOf, hasSafeDefaults } from '../../../cluster/record/change-over.ts';
 import { rewoundNote } from '../../../cluster/reports/rewind.ts';
-import { factsOf, isAdopted } from '../../../failover/lossless/origin.ts';
+import { factsOf, isAdopted, originOf } from '../../../failover/lossless/origin.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { RoleRecord } from '../../../model/roles.ts';
@@ -33,14 +33,18 @@ export const isRequiredBySettings = (settings: Settings): boolean =>
       variableName(key).replace(/^loose_/, '') === requireVariable && /^(on|true|1)$/i.test(String(value)),
   );
 
-/**
- * An adopted server has no TLS by default: its clients may rely on the certificate that it has. `bringsData`: the cluster is to adopt or
- * restore data, whose origin only the first claim tells.
- */
-export const hasTlsByDefault = (record: RoleRecord, bringsData = false): boolean =>
-  record.writers.length === 0
-    ? !bringsData
-    : !isAdopted(record) && (hasSafeDefaults(record) || factsOf(record).hadTls);
+/** A server has only one certificate, and clients may pin it. MySQL makes one by itself, and keeps it with the data. */
+export const mayBePinned = (
+  dialect: string,
+  server: { readonly hasOwnCertificate?: true } | undefined,
+): boolean => dialect !== 'mariadb' || server === undefined || server.hasOwnCertificate === true;
+
+/** `bringsData`: the cluster is to adopt or restore data, whose origin only the first claim tells. */
+export const hasTlsByDefault = (record: RoleRecord, bringsData = false): boolean => {
+  if (record.writers.length === 0) return !bringsData;
+  if (isAdopted(record)) return (originOf(record)?.hadNoCertificate ?? changeOverOf(record)?.tls) === true;
+  return hasSafeDefaults(record) || factsOf(record).hadTls;
+};
 
 /** Undefined if that depends on the record, and the record was never read. */
 export const tlsModeOf = (

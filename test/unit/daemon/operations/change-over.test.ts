@@ -36,7 +36,11 @@ const play = async ({ outdated, images = [{ id: 'ami-1', release: '0.7.0' }], ..
   const { facts, own } = inputOf(state, outdated);
   const clock = new FakeClock();
   const seen = { created: [] as string[], events: [] as string[], asked: 0 };
-  const create = async (key: string) => (seen.created.push(key) === 1 ? 'created' : 'exists');
+  let stored: unknown;
+  const create = async (key: string, value: unknown) => {
+    stored = value;
+    return seen.created.push(key) === 1 ? 'created' : 'exists';
+  };
   const changeOver = new ChangeOver({
     clock,
     agent: { status: own, config: { timing: { restartIntervalMs: 2 * minuteMs } } },
@@ -51,7 +55,7 @@ const play = async ({ outdated, images = [{ id: 'ami-1', release: '0.7.0' }], ..
     await changeOver.check(facts);
     clock.advance(minuteMs);
   }
-  return { ...seen, oldImage: changeOver.oldImage };
+  return { ...seen, stored: JSON.stringify(stored), oldImage: changeOver.oldImage };
 };
 
 const entry = ['once/hostkeel.change-over/1'];
@@ -72,6 +76,13 @@ describe('it begins', () => {
     ['where people set the hosts up', { images: [] }],
     ['with any image, if only TLS is coming', { hosts: awaiting({ coming: ['tls'] }), images: [{}] }],
   ])('%s', async (_, world) => expect((await play(world)).created).toEqual(entry));
+
+  it('with TLS for adopted data, unless one server has a certificate to keep', async () => {
+    const hosts = awaiting({ coming: ['tls'] });
+    const keeping = { ...hosts, 'i-3': { server: { coming: ['tls'], keepsCertificate: true } } };
+    expect((await play({ hosts })).stored).toContain('tls');
+    expect((await play({ hosts: keeping })).stored).not.toContain('tls');
+  });
 
   it('silently if nothing changes', async () => {
     const hosts = awaiting({ coming: [] });

@@ -94,6 +94,21 @@ describe('a cluster without an origin', () => {
     expect([tlsAfter('first epoch, adopted data'), tlsAfter('first epoch, backup 1')]).toEqual(['off', 'on']);
   });
 
+  it('gives TLS to adopted data whose servers have no certificate, and names one that is kept', () => {
+    const adopted = { adopted: true, reason: 'first epoch, adopted data' };
+    expect(settingsOf(recordOf(adopted))).toMatchObject({
+      coming: expect.arrayContaining(['tls']),
+      keepsCertificate: false,
+    });
+    expect(settingsOf(recordOf(adopted), {}, { hasOwnCertificate: true }).keepsCertificate).toBe(true);
+    expect(settingsOf(recordOf(adopted, { once: [{ ...by.changeOver, tls: true }] }))).toMatchObject({
+      tls: 'on',
+      keepsCertificate: false,
+    });
+    expect(settingsOf(recordOf(adopted, begun)).keepsCertificate).toBe(true);
+    expect(settingsOf(recordOf(adopted, begun), { tls: 'off' }).keepsCertificate).toBe(false);
+  });
+
   it("restarts once for MySQL's plugins", () => {
     const input = inputOf({ tls: 'off' });
     const config = { ...input, dialect: dialects.mysql, address: '10.0.0.1', memoryBytes: 2 ** 32, cpus: 2 };

@@ -38,6 +38,7 @@ describe('the mode', () => {
     [{}, fresh, 'on'],
     [{}, { ...fresh, defaults: 2 }, 'off'],
     [{}, { ...fresh, adopted: true }, 'off'],
+    [{}, { ...fresh, adopted: true, hadNoCertificate: true }, 'on'],
     [{ tls: {} }, undefined, 'on'],
     [{ settings: { 'loose-ssl-cert': '/c.pem' } }, fresh, 'off'],
     [{ settings: { 'require-secure-transport': 'ON' } }, fresh, 'require'],

@@ -5,6 +5,7 @@ import { releaseToRecord } from '../../../../failover/upgrade/order.ts';
 import type { Facts } from '../../../../model/facts.ts';
 import type { PromotionDecision, PromotionRequest } from '../../../../model/promotion.ts';
 import { lastKnown } from '../../../../model/reading.ts';
+import type { Origin } from '../../../../model/roles.ts';
 import type { ServerView } from '../../../common/replication/driver.ts';
 import { activationIn } from '../../../common/replication/notes.ts';
 import { promotionOf, roleInputOf } from '../../../common/replication/role-input.ts';
@@ -13,6 +14,7 @@ import { dialects } from '../../dialect/index.ts';
 import { markerOf, type Observed, receivedOf, type ServerState } from '../../observed.ts';
 import type { Input } from '../../options.ts';
 import { refusalToForm } from '../../premises/variables.ts';
+import { mayBePinned } from '../../tls/mode.ts';
 import { gtidsOf, originOfData, reportOf, type Seen } from '../durability.ts';
 import { declinedBy } from '../election.ts';
 import { mayWaitForTwo } from '../failover-option.ts';
@@ -73,7 +75,9 @@ const localOf = (server: ServerState, marker: Marker, start: string): RoleInput[
 };
 
 const durabilityOf = (input: Input, facts: Facts, seen: Seen, incarnation: string): OwnDurability => {
-  const origin = originOfData(seen.server, seen.marker);
+  const stored = originOfData(seen.server, seen.marker);
+  const getsTls = stored?.adopted && !mayBePinned(seen.dialect.name, seen.server);
+  const origin: Origin | undefined = getsTls ? { ...stored, hadNoCertificate: true } : stored;
   const { closed } = facts.state;
   return {
     option: input.options.durability,
