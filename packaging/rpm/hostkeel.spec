@@ -37,7 +37,9 @@ fi
 # These rules send pgBackRest to an agent that knows them.
 if [ -e /etc/hostkeel-metadata.nft ] && { [ "$1" = 0 ] || ! printf '%%s\n' 0.7.0 "$(agent version | cut -d ' ' -f 2)" | sort -VC; }; then
   systemctl --quiet disable --now hostkeel-metadata.service || true
+  systemctl --quiet disable --now hostkeel.credentials.service 2>/dev/null || true
   rm -f /etc/systemd/system/hostkeel-metadata.service /etc/hostkeel-metadata.nft
+  rm -f /etc/systemd/system/hostkeel.credentials.service /etc/hostkeel-repositories.json
 fi
 if [ "$1" = 0 ]; then
   systemctl --quiet disable hostkeel.service

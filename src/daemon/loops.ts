@@ -33,7 +33,7 @@ export interface LoopParts
   readonly guard: Guard;
   /** Learns who the host is, and binds its services. */
   readonly assemble?: (signal: AbortSignal) => Promise<unknown>;
-  readonly serveCredentials?: (signal: AbortSignal) => Promise<void>;
+  readonly answerProbe?: (signal: AbortSignal) => Promise<void>;
   readonly ticks: (signal: AbortSignal) => undefined;
   readonly upgrade: Upgrade;
   readonly alerts: Alerts;
@@ -90,7 +90,7 @@ export const runLoops = async (
       "the server's disk": (until) => parts.disk.run(until),
       'the backlog': (until) => parts.backlog.run(until),
       'the stored configuration': (until) => parts.configured.run(until),
-      "pgBackRest's credentials": (until) => parts.serveCredentials?.(until),
+      "the probe of the metadata's rules": (until) => parts.answerProbe?.(until),
       'growing volumes': (until) => volumes?.run(until),
       'departure from the group': (until) => watchDeparture(parts, until),
       "the cloud's notices": (until) =>

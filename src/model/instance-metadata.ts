@@ -22,8 +22,15 @@ export const metadataFirewall = {
 /** Where the agent answers pgBackRest in place of the instance metadata. */
 export const repositoryEndpoint = { host: '127.0.169.254', port: 8702 } as const;
 
+/** What answers there. It is apart from the daemon, because a single server goes on writing while that is stopped. */
+export const credentialsUnit = {
+  unit: 'hostkeel.credentials.service',
+  repositories: '/etc/hostkeel-repositories.json',
+} as const;
+
 export interface MetadataFirewallSeen {
   readonly hasRules: boolean;
+  readonly hasCredentialsUnit?: boolean;
   /** The agent could connect to `repositoryEndpoint`, which the rules forbid. */
   readonly isOpen: boolean;
   /** By the users' names. */

@@ -3,15 +3,20 @@ import type { BoundService } from '../engine/profile/bind.ts';
 import type { AgentConfig } from '../model/config.ts';
 import type { Facts } from '../model/facts.ts';
 import {
+  credentialsUnit,
   type MetadataDecision,
   type MetadataFirewallSeen,
   metadataAddresses,
   metadataFirewall,
   repositoryEndpoint,
 } from '../model/instance-metadata.ts';
-import type { DesiredStage } from '../model/want.ts';
-import { sideStage } from './common/desired-stage.ts';
+import type { Repository } from '../model/repository.ts';
+import type { DesiredStage, Want } from '../model/want.ts';
+import { runningUnit, sideStage } from './common/desired-stage.ts';
+import { unitPathOf } from './common/desired-timer.ts';
 import { type Firewall, firewallRemoval, firewallWants } from './common/firewall.ts';
+import { rootFile } from './common/wants.ts';
+import { commandUnit } from './postgresql/backup/desired-timers.ts';
 
 const because = "the instance metadata gives the host's IAM role to any local user";
 
@@ -100,6 +105,24 @@ export const metadataUsersOf = (
   };
 };
 
+/** `confined`: the repositories of the confined servers. Without any, the unit is removed. */
+const credentialsWants = (confined: readonly Repository[], seen: MetadataFirewallSeen): readonly Want[] => {
+  const { unit, repositories } = credentialsUnit;
+  const why = 'PostgreSQL gets credentials for its backups alone';
+  const text = commandUnit(
+    "hostkeel: pgBackRest's credentials",
+    `backup credentials ${repositories}`,
+    'Restart=always\nRestartSec=3\n',
+  );
+  const files = [
+    rootFile(repositories, [JSON.stringify(confined)], why),
+    rootFile(unitPathOf(unit), [`${text}\n[Install]\nWantedBy=multi-user.target\n`], why),
+  ];
+  const running = runningUnit(unit, files, { restart: 'free', restartBecause: 'pgBackRest asks again' }, why);
+  if (confined.length > 0) return [...files, { ...running, enabled: true }];
+  return seen.hasCredentialsUnit ? firewallRemoval({ unit, rules: repositories }, 'no server needs it') : [];
+};
+
 /** An optional stage on which nothing depends. */
 export const metadataStages = (
   config: AgentConfig,
@@ -111,11 +134,18 @@ export const metadataStages = (
   const users = seen && metadataUsersOf(config, decided, seen);
   if (service === undefined || seen === undefined || users === undefined) return [];
   const side = { service, name: `${service}/instance-metadata`, timeoutMs: 300_000 };
-  if (users.allowed === undefined && users.confined.length === 0)
-    return seen.hasRules ? [sideStage(side, firewallRemoval(firewall, 'instance_metadata allows all'))] : [];
+  const repositories = services
+    .filter(({ name }) => decided.some((one) => one.service === name && one.access === 'repository'))
+    .flatMap(({ repository }) => repository ?? []);
+  const credentials = credentialsWants(repositories, seen);
+  if (users.allowed === undefined && users.confined.length === 0) {
+    const removal = seen.hasRules ? firewallRemoval(firewall, 'instance_metadata allows all') : [];
+    return removal.length + credentials.length === 0 ? [] : [sideStage(side, [...removal, ...credentials])];
+  }
   return [
     sideStage(side, [
       { kind: 'package', anyOf: ['nftables'], because },
+      ...credentials,
       ...firewallWants(firewall, metadataRules(users), { stage: side.name, isOpen: seen.isOpen }, facts),
     ]),
   ];

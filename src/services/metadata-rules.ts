@@ -20,6 +20,7 @@ import type { MysqlOptions } from './mysql/options.ts';
 import { paths } from './orchestrator/paths.ts';
 import { backupKeys } from './postgresql/backup/options.ts';
 import { memberPlacesOf } from './postgresql/cluster/places.ts';
+import { defaultsOf, type Observed as PostgresqlObserved } from './postgresql/observed.ts';
 import type { PostgresqlOptions } from './postgresql/options.ts';
 import { account } from './postgresql/places.ts';
 import { placesOf as bookiePlaces, unitName as bookieUnit } from './pulsar/bookkeeper/places.ts';
@@ -54,11 +55,13 @@ const mysqlFormedAs = ({ config }: ProfileInput<unknown>, facts: Facts): Metadat
   return formedAs(facts, options?.adopt === true || (options?.clone ?? options?.backup?.begin) !== undefined);
 };
 
+const beginsFromBackup = ({ clone, backup }: PostgresqlOptions) => (clone ?? backup?.begin) !== undefined;
+
 /** A server that has run before the first claim may be a single one that brings its data. */
 const postgresqlUsersHaveRole = ({ service, options }: ProfileInput<PostgresqlOptions>, facts: Facts) => {
   if (options.replication !== true) return true;
   const hasRun = facts.state.loaded[unitNameOf(service)] !== undefined;
-  return formedAs(facts, hasRun || (options.clone ?? options.backup?.begin) !== undefined)?.usersHaveRole;
+  return formedAs(facts, hasRun || beginsFromBackup(options))?.usersHaveRole;
 };
 
 const archivesByRole = ({ options }: ProfileInput<PostgresqlOptions>, { secrets }: Facts): boolean => {
@@ -110,11 +113,17 @@ export const router: MetadataRules<unknown, object> = {
   user: () => 'haproxy',
 };
 
-export const postgresql: MetadataRules<PostgresqlOptions, object> = {
+export const postgresql: MetadataRules<PostgresqlOptions, PostgresqlObserved> = {
   unit: ({ service }) => unitNameOf(service),
   user: () => account,
   usersHaveRole: postgresqlUsersHaveRole,
-  hasRepository: (input, facts) => input.options.replication === true && archivesByRole(input, facts),
+  hasRepository: archivesByRole,
+  confines: (input, facts, observed) => {
+    if (input.options.replication === true) return postgresqlUsersHaveRole(input, facts) === false;
+    const isBlank = lastKnown(observed.disk)?.value.data.length === 0;
+    const stored = isBlank && !beginsFromBackup(input.options) ? formedNow.database : defaultsOf(observed);
+    return stored === undefined ? undefined : !metadataFactsOf(stored).usersHaveRole;
+  },
   helpers: (input) => [memberPlacesOf(input).fillUnit],
   denies: (input, facts, isNew) =>
     backupKeys(input.options.backup).length > 0 && lastKnown(facts.secrets) === undefined
@@ -123,11 +132,8 @@ export const postgresql: MetadataRules<PostgresqlOptions, object> = {
         // A denial stays on the host, so it waits for the first claim.
         (input.options.replication === true && formedAs(facts, true)?.postgresqlHasRole === false) ||
         asksForTls(input.config.services[input.service]?.options['tls']),
-  // A single server may run without a daemon, so nobody would renew narrower credentials.
-  feature: (input, facts) =>
-    input.options.replication !== true && archivesByRole(input, facts)
-      ? 'backups to S3 without a key in the secret'
-      : settingLike(input.options.settings, /^(archive_command|archive_library|restore_command)=./i),
+  feature: ({ options }) =>
+    settingLike(options.settings, /^(archive_command|archive_library|restore_command)=./i),
 };
 
 export const zookeeper = ofPulsar(zookeeperUnit, zookeeperPlaces);

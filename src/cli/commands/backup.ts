@@ -92,12 +92,20 @@ const open = async (ctx: CommandContext): Promise<Exit> => {
   return 'ok';
 };
 
+const credentials = async (ctx: CommandContext): Promise<Exit> => {
+  const file = ctx.args[1];
+  if (file === undefined) throw new UsageError('backup credentials needs the file that its unit names');
+  await (await import('../wiring/credentials.ts')).serveCredentials(ctx, file);
+  return 'ok';
+};
+
 const actions: { readonly [action: string]: (ctx: CommandContext) => Promise<Exit> } = {
   now,
   logs,
   list,
   verify,
   open,
+  credentials,
 };
 
 export const command: Command = {
@@ -126,6 +134,7 @@ export const command: Command = {
     list: 'list the backups, the time span that they cover, and those that cannot be restored',
     verify: 'restore a backup into a scratch directory and check it',
     open: 'decrypt and decompress a backup from a local folder to standard output',
+    credentials: 'used by a unit, to give pgBackRest credentials for its repository alone',
   },
   maxArgs: 2,
   options: [
@@ -146,7 +155,7 @@ export const command: Command = {
     ),
   ],
   reach: ({ args: [action], options }) => {
-    if (action === 'open' || options['due']) return { effect: 'works' };
+    if (action === 'open' || action === 'credentials' || options['due']) return { effect: 'works' };
     const effect = action === 'list' ? 'looks' : action === 'verify' ? 'works' : 'changes';
     return {
       effect,

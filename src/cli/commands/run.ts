@@ -4,7 +4,7 @@ import { EventEmitter } from 'node:events';
 import { join } from 'node:path';
 import { writableByOthers } from '../../config/permissions.ts';
 import { digestOf, diskSource, readSources } from '../../config/source.ts';
-import { serveRepositoryEndpoint } from '../../daemon/http/repository-endpoint.ts';
+import { answerProbe } from '../../daemon/http/repository-endpoint.ts';
 import type { RoleWriting } from '../../daemon/operations/cluster-pause.ts';
 import { runDaemon } from '../../daemon/run.ts';
 import { delayEarlyExit } from '../../daemon/systemd/early-exit.ts';
@@ -105,20 +105,7 @@ const act = async (ctx: CommandContext, log: Log): Promise<void> => {
         const region = agent.assembled?.identity.region;
         return putMetrics({ ...adapters, env: ctx.env, region }, datapoints, limits);
       },
-      serveCredentials: (signal) =>
-        serveRepositoryEndpoint(
-          {
-            ...adapters,
-            log,
-            repositories: () => agent.assembled?.services.flatMap(({ repository }) => repository ?? []) ?? [],
-            credentialsFor: async (repositories) => {
-              const { repositoryCredentials } = await import('../../providers/aws/repository-credentials.ts');
-              const deps = { ...adapters, env: ctx.env, region: agent.assembled?.identity.region };
-              return repositoryCredentials(deps, repositories, { signal, deadlineMs: 15_000 });
-            },
-          },
-          signal,
-        ),
+      answerProbe: (signal) => answerProbe(adapters, signal),
       remove: async (request) => {
         const { removeService } = await import('../wiring/remove.ts');
         const { config } = await agent.assembly(ctx.signal);

@@ -4,7 +4,7 @@ import { openStored } from '../../daemon/wiring/stored.ts';
 import { OperatorError } from '../../model/errors.ts';
 import type { OverviewReport } from '../../model/overview.ts';
 import { docPage } from '../../model/remedies.ts';
-import { type ConfigVersion, isSameVersion } from '../../model/stored-config.ts';
+import { isSameVersion } from '../../model/stored-config.ts';
 import type { ConfigHistory, ConfigStatus, HistoryEntry } from '../../status/reports/stored-config.ts';
 import type { CommandContext } from '../command.ts';
 import { needDaemon } from '../commands/daemon-client.ts';

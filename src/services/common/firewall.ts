@@ -39,7 +39,9 @@ ExecReload=${nft} -f ${rules}
 ExecStop=-${nft} delete table ${table}
 `;
 
-const unitWant = ({ unit, rules, isEnabled, because }: Firewall): UnitWant => ({
+type Installed = Pick<Firewall, 'unit' | 'rules' | 'isEnabled'>;
+
+const unitWant = ({ unit, rules, isEnabled }: Installed, because: string): UnitWant => ({
   kind: 'unit',
   name: unit,
   enabled: isEnabled === true,
@@ -55,8 +57,8 @@ const unitWant = ({ unit, rules, isEnabled, because }: Firewall): UnitWant => ({
 });
 
 /** The rules' file goes last, because it shows that something is left to remove. */
-export const firewallRemoval = (firewall: Firewall, because: string): readonly Want[] => [
-  { ...unitWant(firewall), enabled: false, running: false, ifPresent: true, because },
+export const firewallRemoval = (firewall: Installed, because: string): readonly Want[] => [
+  { ...unitWant(firewall, because), enabled: false, running: false, ifPresent: true },
   ...[unitPathOf(firewall.unit), firewall.rules].map((path) => absent(path, because)),
 ];
 
@@ -76,7 +78,7 @@ export const firewallWants = (
 ): readonly Want[] => {
   const { unit, rules, because } = firewall;
   const files = [rootFile(rules, [text], because), rootFile(unitPathOf(unit), [unitText(firewall)], because)];
-  const loaded = { ...unitWant(firewall), hot: fingerprintOf(files) };
+  const loaded = { ...unitWant(firewall, because), hot: fingerprintOf(files) };
   const last = firewallNote(unit).read(state).repaired ?? 0;
   if (!isOpen || state.loaded[unit] === undefined || Math.abs(at.wall - last) < repairMs)
     return [...files, loaded];

@@ -9,6 +9,7 @@ import type { Profile, ProfileInput, ServicePorts } from '../../engine/profile/p
 import type { CallContext } from '../../model/call.ts';
 import type { Facts } from '../../model/facts.ts';
 import {
+  credentialsUnit,
   denyMetadata,
   type MetadataDecision,
   type MetadataFirewallSeen,
@@ -28,8 +29,10 @@ export interface MetadataRules<Options, Observed> {
   readonly user: (input: ProfileInput<Options>) => string;
   /** For a member's server: whether the cluster lets local users take the role; undefined while that is not known. */
   readonly usersHaveRole?: (input: ProfileInput<Options>, facts: Facts) => boolean | undefined;
-  /** Whether the server is a member's and archives to S3 by the role, so that the agent can give it narrower credentials. */
+  /** Whether the server archives to S3 by the role, so that the agent can give it narrower credentials. */
   readonly hasRepository?: (input: ProfileInput<Options>, facts: Facts) => boolean;
+  /** Whether it gets those without the option; undefined while that is not known. */
+  readonly confines?: (input: ProfileInput<Options>, facts: Facts, observed: Observed) => boolean | undefined;
   /** Other units that run the server's programs, and get its rule. */
   readonly helpers?: (input: ProfileInput<Options>) => readonly string[];
   /** Only the option denies access. */
@@ -80,6 +83,7 @@ const observeFirewall = async (
   const question = { ...repositoryEndpoint, line: '', until: '' };
   return {
     hasRules,
+    hasCredentialsUnit: await files.exists(credentialsUnit.repositories),
     isOpen: hasRules && (await lines.ask(question, within(ctx, 200))).kind === 'answer',
     uids: Object.fromEntries(users.map(([, name, uid]) => [name, Number(uid)])),
   };
@@ -105,16 +109,17 @@ export const withMetadataRules = <Options, Observed extends object>(
     input: Input,
     facts: Facts,
     seen: Seen<Observed>,
-    usersHaveRole: boolean | undefined,
   ): Pick<MetadataDecision, 'access' | 'by' | 'feature'> => {
     const option = optionOf(input);
     const denial = rules.hasRepository?.(input, facts) ? 'repository' : 'deny';
     if (option !== undefined) return { access: option === 'deny' ? denial : option, by: 'option' };
     const feature = rules.feature?.(input, facts, seen);
     if (feature !== undefined) return { access: 'allow', by: 'feature', feature };
-    if (denial === 'repository') return { access: usersHaveRole === false ? denial : 'allow', by: 'default' };
-    const denies = deniesByDefault(input, facts, seen, unitOf(input, seen) ?? '');
-    return { access: denies === undefined ? undefined : denies ? 'deny' : 'allow', by: 'default' };
+    const denies =
+      denial === 'repository'
+        ? rules.confines?.(input, facts, seen)
+        : deniesByDefault(input, facts, seen, unitOf(input, seen) ?? '');
+    return { access: denies === undefined ? undefined : denies ? denial : 'allow', by: 'default' };
   };
   const decide = (input: Input, facts: Facts, seen: Seen<Observed>): MetadataDecision | undefined => {
     if (input.config.foreground !== undefined) return undefined;
@@ -122,7 +127,7 @@ export const withMetadataRules = <Options, Observed extends object>(
     return {
       unit: unitOf(input, seen),
       user: rules.user(input),
-      ...accessOf(input, facts, seen, usersHaveRole),
+      ...accessOf(input, facts, seen),
       others: usersHaveRole === undefined ? undefined : usersHaveRole ? 'allow' : 'deny',
       firewall: seen.metadataFirewall,
     };

@@ -16,7 +16,7 @@ const serviceOf = (profile: string, options: JsonObject, more: Partial<Facts>) =
     profile,
   ]);
   const facts = by.facts('i-1', {
-    observed: { [profile]: profile === 'mysql' ? by.observed() : {} },
+    observed: { [profile]: profile === 'mysql' ? by.observed() : { disk: unknown('not read') } },
     ...more,
   });
   return { access: service?.instanceMetadata?.(facts)?.access, stages: () => service?.desired(facts) ?? [] };
@@ -32,6 +32,14 @@ const ran = (name: string) => ({
 const beside = (zookeeper: JsonObject) => ({
   peers: [{ ...by.peer('i-2'), status: { ...by.peerStatus('i-2'), services: { zookeeper } } }],
 });
+const created = (defaults: number) => ({
+  observed: {
+    postgresql: {
+      disk: known({ data: ['PG_VERSION'], marker: { kind: 'ok', value: { defaults } } }, by.now),
+    },
+  },
+});
+const blank = { observed: { postgresql: { disk: known({ data: [], marker: { kind: 'absent' } }, by.now) } } };
 const s3 = (more = {}) => ({ database: 'a', backup: { target: 's3://bucket/a', name: 'a', ...more } });
 
 it.each<[string, string, string | undefined, JsonObject, Partial<Facts>]>([
@@ -55,7 +63,10 @@ it.each<[string, string, string | undefined, JsonObject, Partial<Facts>]>([
   ['zookeeper', 'that joins a new cluster', 'deny', {}, beside({ deniesMetadata: true })],
   ['broker', 'that is new', 'deny', {}, {}],
   ['broker', 'that offloads', 'allow', { settings: { managedLedgerOffloadDriver: 'aws-s3' } }, {}],
-  ['postgresql', 'on S3 by its role', 'allow', s3(), {}],
+  ['postgresql', 'alone on S3 with new data', 'repository', s3(), created(8)],
+  ['postgresql', 'alone on S3 with older data', 'allow', s3(), created(7)],
+  ['postgresql', 'alone on S3 without data', 'repository', s3(), blank],
+  ['postgresql', 'alone on S3 before its restore', undefined, s3({ begin: 'latest' }), blank],
   ['postgresql', 'on S3 by a key', 'deny', s3({ secret_key: 'monitor' }), {}],
   ['postgresql', 'on S3 without its secret', undefined, s3(), { secrets: unknown('no answer') }],
   ['postgresql', 'as a new member on S3', 'repository', { ...s3(), replication: true }, formed(8)],

@@ -9,12 +9,11 @@ const repository = (prefix: string) =>
   ({ target: { kind: 's3', bucket: 'backups', prefix }, folder: 'pgbackrest/db/repo1' }) as Repository;
 
 const endpoint = () => {
-  const world = { minutes: 0, issued: 0, isDown: false, prefix: 'shop' };
+  const world = { minutes: 0, issued: 0, isDown: false };
   const now = () => ({ wall: world.minutes * minute, mono: 0 });
   const credentials = renewing({
     clock: { now, sleep: async () => undefined },
-    repositories: () => [repository(world.prefix)],
-    credentialsFor: async () => {
+    renew: async () => {
       if (world.isDown) throw new Error('STS does not answer');
       const accessKeyId = `key ${++world.issued}`;
       return { accessKeyId, secretAccessKey: '', sessionToken: '', expires: now().wall + 60 * minute };
@@ -44,13 +43,6 @@ it('gives the last ones while STS is down, and recovers after they have expired'
   await expect(keyAt(61)).rejects.toThrow('STS does not answer');
   world.isDown = false;
   expect(await keyAt(62)).toBe('key 2');
-});
-
-it('gets others at once for another repository', async () => {
-  const { world, keyAt } = endpoint();
-  await keyAt(0);
-  world.prefix = 'elsewhere';
-  expect(await keyAt(1)).toBe('key 2');
 });
 
 it("limits a session to S3 and its keys, within STS's 2,048 characters", () => {
