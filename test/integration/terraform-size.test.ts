@@ -36,13 +36,20 @@ const template = async () => {
 
 // moto does not answer all that was set, so even a release plans updates of its own state. The second commit had the modules last
 // before these options.
-it.for(['f03c596', '3db0934'])('plans no change for a state of %s', { timeout }, async (commit) => {
-  await useExamples(commit);
-  await reader.type('terraform apply');
-  const drift = await planOf(reader, '-refresh=false');
-  await useExamples();
-  expect(await planOf(reader, '-refresh=false')).toEqual(drift);
-});
+it.for(['f03c596', '3db0934'])(
+  "changes only the role's rights in a state of %s",
+  { timeout },
+  async (commit) => {
+    await useExamples(commit);
+    // An existing cluster keeps its own user data.
+    await reader.type(`terraform apply; cp user-data.yaml '${reader.checkout}/packer/examples'`);
+    const besideTheRole = async () =>
+      [...(await planOf(reader, '-refresh=false'))].filter(([address]) => !address.includes('.aws_iam_role'));
+    const drift = await besideTheRole();
+    await useExamples();
+    expect(await besideTheRole()).toEqual(drift);
+  },
+);
 
 describe('image_rollout', { timeout }, () => {
   it('starts a refresh by default, and cluster.sh starts the same', async () => {
