@@ -105,8 +105,8 @@ export const booksOf = ({ rows, reads, idle }: Notes, primary: Stock, replicas: 
   };
 };
 
-/** `async`: an old primary may take its last rows with it. `fast`: and for a while two may write, each with its clients. */
-export type Guarantee = 'lossless' | 'async' | 'fast';
+/** `async`: an old primary may take its last rows with it. */
+export type Guarantee = 'lossless' | 'async';
 
 const some = (rows: readonly number[], what: string): readonly string[] =>
   rows.length === 0 ? [] : [`${rows.length} ${what}: ${rows.slice(0, 5).join(', ')}`];
@@ -124,8 +124,6 @@ export const faultsIn = (books: Books, guarantee: Guarantee = 'lossless'): reado
       ...some(lacks, `rows of the primary are not on ${host}`),
       ...some(extra, `rows of ${host} are not on the primary`),
     ]),
-  ];
-  const fenced = [
     ...books.together.map((pair) => `${pair} acknowledged rows at the same time`),
     ...(leftBehind === undefined ? [] : [`${leftBehind} kept an idle client when another took the writes`]),
   ];
@@ -133,9 +131,7 @@ export const faultsIn = (books: Books, guarantee: Guarantee = 'lossless'): reado
     ...some(missing.ofOld, `of ${count.acknowledged} acknowledged rows are missing`),
     ...some(vanished.ofOld, 'rows have vanished that were read from an earlier primary'),
   ];
-  return { fast: always, async: [...always, ...fenced], lossless: [...always, ...fenced, ...lossless] }[
-    guarantee
-  ];
+  return guarantee === 'async' ? always : [...always, ...lossless];
 };
 
 export const missingIn = ({ missing }: Books): number => missing.ofNew.length + missing.ofOld.length;

@@ -88,7 +88,7 @@ export const startLoad = async (cluster: Cluster, options: LoadOptions = {}): Pr
 /** What the clients and the watcher saw that breaks the guarantee: every scenario expects none. */
 export const faultsOf = ({ books, verdict }: Seen, guarantee: Guarantee = 'lossless'): readonly string[] => [
   ...faultsIn(books, guarantee),
-  ...(guarantee === 'fast' ? [] : verdict.overlaps.map(describeOverlap)),
+  ...verdict.overlaps.map(describeOverlap),
 ];
 
 /** For the log. */

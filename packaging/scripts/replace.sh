@@ -13,3 +13,10 @@ if [ -n "$present" ] && ! in_order 0.5.0 "$present" && systemctl is-active hostk
   echo "hostkeel: $present is not replaced by @VERSION@ while its agent runs: agents of these releases cannot work in one cluster. Upgrade all hosts to 0.5.0 or 0.6.0 first. Or stop the agents of all hosts, which ends a database's writes until they run again (systemctl stop hostkeel), and then install this package on each" >&2
   exit 1
 fi
+
+# The new agent would refuse these values, and so would not start after the next boot.
+gone=$(agent config show 2>/dev/null | sed -nE 's/^ +(fencing: fast|switchover: orchestrator)$/\1/p' | head -n 1)
+if [ -n "$gone" ]; then
+  echo "hostkeel: $present is not replaced by @VERSION@ while its configuration has \"$gone\", which is no longer supported. Remove that option on all hosts and from the user data, run systemctl reload hostkeel, and then install this package" >&2
+  exit 1
+fi

@@ -126,7 +126,7 @@ const controlsOf = (
   const cycle = () => control.cycle();
   const common = { clock, log, wakeups, agent, cycle };
   const inquirer = new Inquirer(common);
-  const switchover = new Switchover({ ...common, service, inquirer });
+  const switchover = new Switchover({ ...common, inquirer });
   const promotion = new Promotion({
     ...common,
     waiting: () => board.latest && epochsReport(board.latest.facts, board.latest.outcome).waiting,

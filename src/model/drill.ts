@@ -17,7 +17,6 @@ export interface DrillServer {
 
 /** The settings that affect a failover. Each service of this host contributes its own part. */
 export interface DrillSettings {
-  readonly fencing?: 'strict' | 'fast';
   /** The agents replace a lost primary without an arbiter. */
   readonly byAgents?: true;
   /** The option as it is written. */

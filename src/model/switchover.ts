@@ -52,10 +52,6 @@ export interface Inquiry {
   readonly imminent?: true;
   /** Both agents disconnect the blocking clients. */
   readonly ends?: true;
-  /** The arbiter's takeover comes next. The primary answers once it has closed its clients' sessions. */
-  readonly closes?: true;
-  /** The arbiter's takeover is running. Only the primary checks, and it interrupts the arbiter if the arbiter waits for a lock. */
-  readonly begun?: true;
 }
 
 /** What a switchover would do. */
@@ -65,8 +61,6 @@ export interface SwitchoverPlan {
   readonly epoch: number;
   readonly from: Place;
   readonly to: Place;
-  /** The agents carry it out, not the arbiter. */
-  readonly byAgents?: true;
   /** The primary has to stop, which takes as long as writing its dirty buffers. */
   readonly checkpoints?: true;
   /** What will happen, as sentences in order. */
@@ -84,32 +78,11 @@ export type SwitchoverDecision =
       readonly isEarly?: true;
     };
 
-/** The outcome of asking Orchestrator for a takeover. */
-export type TakeoverAnswer =
-  | { readonly kind: 'done' }
-  /** Orchestrator reports that the takeover ended with an error, so no part of it is still running. */
-  | { readonly kind: 'failed'; readonly because: string; readonly remedy?: string }
-  /** There was no clear answer, so the takeover may still be running. */
-  | { readonly kind: 'doubt'; readonly because: string; readonly by?: ArbiterProcess };
-
-/** The Orchestrator process that runs a takeover. Its token changes with each start. */
-export interface ArbiterProcess {
-  /** The name of Orchestrator's service in the configuration. */
-  readonly service: string;
-  readonly address: string;
-  readonly token: string;
-}
+/** How an order to switch over has ended. */
+export type SwitchoverAnswer = { readonly kind: 'done' } | ({ readonly kind: 'failed' } & Objection);
 
 /** The observable steps of a switchover, in their normal order. `undone`: the old primary became writable again after a failure. */
-export const switchoverSteps = [
-  'checkpointing',
-  'answered',
-  'claimed',
-  'closed',
-  'opened',
-  'follows',
-  'undone',
-] as const;
+export const switchoverSteps = ['checkpointing', 'claimed', 'closed', 'opened', 'follows', 'undone'] as const;
 export type SwitchoverStep = (typeof switchoverSteps)[number];
 
 export interface SwitchoverProgress {

@@ -26,12 +26,4 @@ describe('the files of Orchestrator', () => {
     // With another fingerprint, an upgrade of the agent restarts every Orchestrator. CHANGELOG.md must say so then.
     expect(unit).toMatchObject({ cold: 'dc5ed31fc622201f' });
   });
-
-  it('differ with fast fencing in what makes the successor writable, and in nothing else', () => {
-    const strict = textOf('/etc/orchestrator.conf.json').split('\n');
-    const fast = textOf('/etc/orchestrator.conf.json', { fencing: 'fast' }).split('\n');
-    expect(fast.filter((line) => !strict.includes(line))).toEqual([
-      '  "ApplyMySQLPromotionAfterMasterFailover": true,',
-    ]);
-  });
 });

@@ -71,7 +71,7 @@ const peerOf = (server: RecordedServer): PeerAnswer => {
 
 /** Of each living host, while the record has these epochs, all of them opened. */
 const doings = (moment: ReturnType<typeof momentOf>, epochs: readonly string[]) => {
-  const { servers, opens } = moment;
+  const { servers } = moment;
   const view = moved({ ...viewOf(moment), asked: by.now });
   const recoveries = view.recoveries.map(({ uid }) => uid);
   const writers = epochs.map((n, i) => by.writerEntry(i + 1, `i-${n}`, i === 0 ? {} : { recoveries }));
@@ -95,7 +95,7 @@ const doings = (moment: ReturnType<typeof momentOf>, epochs: readonly string[]) 
           acknowledged: { incarnation: 'inc-1', epoch: writers.length, voters: 1 },
         },
       });
-      const stages = desired(inputOf({ fencing: opens ? 'fast' : 'strict' }), facts, observedOf(self));
+      const stages = desired(inputOf(), facts, observedOf(self));
       const roles = stages.filter(({ name }) => /\/(close|role)$/.test(name));
       return { self, does: `${idOf(self).slice(2)} ${inWords(roles.flatMap(({ wants }) => wants))}` };
     });

@@ -41,7 +41,7 @@ const callsText = (crashes: readonly Lost[], powers: readonly Lost[]): string =>
 
 const aloneText = (runs: readonly AloneRun[], crashes: readonly Lost[]): string => {
   const head =
-    '### Orchestrator alone\n\nPromotion by Orchestrator itself as with `fencing: fast`, hooks that do nothing, mysqld killed; in turn with the crashes above.';
+    '### Orchestrator alone\n\nPromotion by Orchestrator itself, hooks that do nothing, mysqld killed; in turn with the crashes above.';
   if (runs.length === 0)
     return `${head} Not available here: \`ORCHESTRATOR_BIN\` names no real Orchestrator.`;
   const opens = runs.map((r) => r.open);
@@ -87,6 +87,6 @@ const measure = async (cluster: Cluster, { failovers }: Options): Promise<readon
 export const failover: Part = {
   name: 'failover',
   title: 'Failover',
-  about: `A group of three on one machine, MariaDB and ${hasOrchestrator() ? 'the real Orchestrator' : 'the stand-in for Orchestrator'}, \`fencing: strict\` and \`failover_first: orchestrator\`. Hooks, claim and activation are the instants that \`agent failovers\` shows; \`/primary\` is polled every 20 ms from outside. An instant may come before the one above it: the claim waits for Orchestrator's record of the recovery, not for its hooks.`,
+  about: `A group of three on one machine, MariaDB and ${hasOrchestrator() ? 'the real Orchestrator' : 'the stand-in for Orchestrator'}, \`failover_first: orchestrator\`. Hooks, claim and activation are the instants that \`agent failovers\` shows; \`/primary\` is polled every 20 ms from outside. An instant may come before the one above it: the claim waits for Orchestrator's record of the recovery, not for its hooks.`,
   grouped: measure,
 };

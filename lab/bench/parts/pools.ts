@@ -41,13 +41,6 @@ const kinds: Readonly<Record<string, Kind>> = {
   mysql: { title: 'Pools on MySQL, `failover: agents`', cluster: { server: 'mysql', yaml: byAgents } },
   postgresql: { title: 'Pools on PostgreSQL', cluster: { server: 'postgresql' } },
   orchestrator: { title: 'Pools on MariaDB with Orchestrator', cluster: {}, hasArbiter: true },
-  takeover: {
-    title: 'Pools on MariaDB, `switchover: orchestrator`',
-    cluster: {
-      yamlAtBoot: agentYaml.replace('profile: mysql\n', '$&    options: { switchover: orchestrator }\n'),
-    },
-    hasArbiter: true,
-  },
 };
 
 /** So that a switchover meets pools that are at work, not at recovering from the last. */

@@ -44,12 +44,9 @@ const endOf = ({ begun, from, to, epoch }: SwitchoverReport): Ending => {
     const now = steps.includes('undone')
       ? `${from?.instance} remains the primary of epoch ${begun?.reclaimed ?? epoch}`
       : `${from?.instance} is not writable again yet; agent explain on that host shows why`;
-    const remedy = answer?.kind === 'failed' && answer.remedy !== undefined ? answer.remedy : undefined;
-    const rest = remedy === undefined ? '' : `\n  remedy: ${remedy}`;
+    const rest = answer?.kind === 'failed' ? `\n  remedy: ${answer.remedy}` : '';
     return { exit: 'failed', text: `the switchover failed, ${now}${why}${rest}` };
   }
-  if (answer?.kind === 'doubt')
-    return { exit: 'unknown', text: `the result of the switchover is unknown${why}; see agent failovers` };
   return { exit: 'tempfail', text: 'the switchover continues in the background; see agent failovers' };
 };
 
@@ -59,7 +56,7 @@ export const command: Command = {
     'Checks whether a switchover is safe, and shows the plan. With --yes it switches over and shows each\n' +
     'step. Writes are refused for a few seconds.\n\n' +
     'Exits 0 when the new primary is writable, 1 if the switchover failed, 4 if it is refused, 3 if its\n' +
-    'safety or result is unknown, 75 after the timeout. Without --yes it exits 2 if it could start.',
+    'safety is unknown, 75 after the timeout. Without --yes it exits 2 if it could start.',
   options: [
     valued(
       'to',
@@ -70,7 +67,7 @@ export const command: Command = {
     flag('yes', 'start the switchover'),
     flag(
       'force',
-      "disconnect clients that would block the switchover, skip PostgreSQL's checkpoint, give up slots without a copy, accept a target whose data differs, and let Orchestrator's takeover accept a backlog",
+      "disconnect clients that would block the switchover, skip PostgreSQL's checkpoint, give up slots without a copy, and accept a target whose data differs",
     ),
     timeoutOption('switchover'),
   ],

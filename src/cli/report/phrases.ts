@@ -17,7 +17,7 @@ export const agentPhrases = [
   'the automatic rebuild cannot start now',
   'this server cannot replicate',
   'a switchover from',
-  'the takeover by',
+  'the switchover to',
   'the new configuration is refused',
   'the configuration was read again',
   'a request failed',

@@ -18,9 +18,7 @@ type Known = Pick<
 const switchoverAway = (facts: Known): string | undefined => {
   const self = lastKnown(facts.identity)?.value.instance;
   return [facts, ...facts.peers.flatMap(({ status }) => status ?? [])]
-    .map(
-      ({ inquiry, switchover }) => switchover ?? (inquiry?.imminent || inquiry?.begun ? inquiry : undefined),
-    )
+    .map(({ inquiry, switchover }) => switchover ?? (inquiry?.imminent ? inquiry : undefined))
     .find((one) => one !== undefined && one.to !== self)?.id;
 };
 

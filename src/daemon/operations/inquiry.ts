@@ -24,7 +24,6 @@ const idleMs = 30_000;
 export class Inquirer {
   readonly #deps: InquirerDeps;
   #current: Inquiry | undefined;
-  #begun: Inquiry | undefined;
   #checkpointing: Inquiry | undefined;
 
   constructor(deps: InquirerDeps) {
@@ -32,7 +31,7 @@ export class Inquirer {
   }
 
   get current(): Inquiry | undefined {
-    return this.#begun ?? this.#current ?? this.#checkpointing;
+    return this.#current ?? this.#checkpointing;
   }
 
   /** Has the primary write its dirty buffers, for as long as that takes. False if it does not, or a later call has replaced this one. */
@@ -54,31 +53,6 @@ export class Inquirer {
     });
     if (this.#checkpointing === inquiry) this.#checkpointing = undefined;
     return isDone;
-  }
-
-  /** Has the primary close its clients' sessions, while routers still hold new ones (the session rule in docs/internals/protocol.md). */
-  async closeSessions({ from, to }: SwitchoverPlan): Promise<void> {
-    const { clock, wakeups } = this.#deps;
-    const id = `${clock.now().wall}-closes`;
-    const inquiry = { id, from: from.instance, to: to.instance, imminent: true, closes: true } as const;
-    this.#current = inquiry;
-    wakeups.wake('a takeover is next');
-    await poll({ everyMs: pollMs, withinMs: patienceMs.answers, clock }, (isOver) =>
-      this.#answers(inquiry).complete || isOver() ? undefined : again,
-    );
-    if (this.#current === inquiry) this.#current = undefined;
-  }
-
-  /** Makes the primary watch for lock waits until the arbiter's takeover returns. */
-  async during<T>({ from, to }: SwitchoverPlan, takeover: Promise<T>): Promise<T> {
-    const { clock, wakeups } = this.#deps;
-    this.#begun = { id: `${clock.now().wall}-begun`, from: from.instance, to: to.instance, begun: true };
-    wakeups.wake('a switchover has begun');
-    try {
-      return await takeover;
-    } finally {
-      this.#begun = undefined;
-    }
   }
 
   /**

@@ -36,7 +36,7 @@ export const causes = {
   shutdown: { rank: 'forced', refusedMs: 0, started: { firstMs: 0, capMs: 0 } },
   /** A Spot notice, which leaves two minutes. */
   spot: { rank: 'forced', refusedMs: 4 * second, started: { firstMs: 4 * second, capMs: hour } },
-  /** The group removes the host, or a scheduled event is near. A takeover ends within two minutes. */
+  /** The group removes the host, or a scheduled event is near. */
   termination: { rank: 'urgent', refusedMs: 10 * second, started: { firstMs: 3 * minute, capMs: hour } },
   /** The primary's disk is nearly full. */
   disk: { rank: 'urgent', refusedMs: 5 * second, started: { firstMs: 30 * second, capMs: hour } },

@@ -4,11 +4,10 @@
  */
 
 import { errantOf } from '../../engine/profile/bind.ts';
-import type { ServicePorts } from '../../engine/profile/profile.ts';
 import { backlogOf, goneMeanwhile, noCheckpoint } from '../../failover/switchover/blockers.ts';
 import { differenceOf } from '../../failover/switchover/comparison.ts';
 import { decideSwitchover } from '../../failover/switchover/decide.ts';
-import { answerTo, failureOf, progressOf } from '../../failover/switchover/progress.ts';
+import { answerTo, progressOf } from '../../failover/switchover/progress.ts';
 import { type SwitchoverReport, switchoverReport } from '../../failover/switchover/report.ts';
 import { messageOf } from '../../lib/message.ts';
 import { again, poll } from '../../lib/poll.ts';
@@ -17,22 +16,19 @@ import { OperatorError } from '../../model/errors.ts';
 import type { Facts } from '../../model/facts.ts';
 import type {
   Objection,
+  SwitchoverAnswer,
   SwitchoverDecision,
   SwitchoverPlan,
-  TakeoverAnswer,
 } from '../../model/switchover.ts';
 import type { Inquirer } from './inquiry.ts';
 import { freshMs, identityUnread, type OperationDeps } from './operation.ts';
 import { slotLossOf } from './slot-copies.ts';
 
 export interface SwitchoverDeps extends OperationDeps {
-  readonly service: ServicePorts;
   /** If absent, blocking clients are not checked. */
-  readonly inquirer?: Pick<Inquirer, 'ask' | 'during' | 'checkpoint' | 'closeSessions'>;
+  readonly inquirer?: Pick<Inquirer, 'ask' | 'checkpoint'>;
 }
 
-/** Timeout of a takeover, ms. It waits until the successor has applied everything. */
-const takeoverMs = 120_000;
 /** How long a failure is announced to peers, ms. After a minute the old primary does not need that (the reactivation rule). */
 const failedMs = 60_000;
 /** How long a request waits for the primary's checkpoint, before it returns and the switchover goes on without it; ms. */
@@ -52,8 +48,6 @@ export const alreadyMoved: Objection = {
   remedy: 'none is needed',
 };
 
-const endings = { done: 'is done', failed: 'has failed', doubt: 'has an unknown result' };
-
 interface SwitchoverFlags {
   readonly go: boolean;
   readonly force: boolean;
@@ -68,9 +62,9 @@ interface Begun {
   readonly mono: number;
   /** When a long checkpoint began, ms since boot. Until there is an order, nothing else has been done. */
   readonly checkpointSince?: number;
-  /** The order that is published to the other agents, if they perform the switchover. */
+  /** The order that is published to the other agents. Absent during a long checkpoint. */
   readonly order?: SwitchoverOrder;
-  readonly answered?: { readonly answer: TakeoverAnswer; readonly mono: number };
+  readonly answered?: { readonly answer: SwitchoverAnswer; readonly mono: number };
   /** The old primary was seen writable again after a failure. */
   readonly undone?: true;
 }
@@ -105,7 +99,7 @@ export class Switchover {
     return begun?.answered === undefined ? begun?.order : undefined;
   }
 
-  /** The instance that is to become the primary, while a takeover runs. */
+  /** The instance that is to become the primary, while a switchover runs. */
   get target(): string | undefined {
     const isMoving = this.#begun?.answered === undefined && !this.#isCheckpointing();
     return isMoving ? this.#begun?.plan.to.instance : undefined;
@@ -123,7 +117,7 @@ export class Switchover {
 
   async #ask(target: string | undefined, how: SwitchoverFlags): Promise<SwitchoverReport> {
     const { go, force } = how;
-    const { facts, planned } = await this.#plan(target, how);
+    const planned = await this.#plan(target, how);
     if (
       how.onlyFromHere &&
       planned.kind === 'plan' &&
@@ -133,23 +127,18 @@ export class Switchover {
     const early = planned.kind === 'plan' && go && !force ? await this.#checkpoint(planned, how) : undefined;
     if (early !== undefined) return early;
     const checked = planned.kind === 'plan' ? await this.#unblocked(planned, how) : planned;
-    if (go && checked.kind === 'plan' && !checked.byAgents) await this.#deps.inquirer?.closeSessions(checked);
     const decision = this.#isUnderWay(how) ?? checked;
     if (!go || decision.kind !== 'plan') return switchoverReport(decision);
-    if (decision.byAgents) this.#order(decision, force);
-    else this.#begin(decision, facts);
+    this.#order(decision, force);
     return this.progress();
   }
 
-  #plan(
-    target: string | undefined,
-    how: SwitchoverFlags,
-  ): Promise<{ facts: Facts; planned: SwitchoverDecision }> {
+  #plan(target: string | undefined, how: SwitchoverFlags): Promise<SwitchoverDecision> {
     const { clock, cycle } = this.#deps;
     return poll({ everyMs: checkMs.every, withinMs: checkMs.most, clock }, async (isOver) => {
       const { facts } = await cycle();
       const planned = this.#isUnderWay(how) ?? decideSwitchover(this.#input(facts, target));
-      return planned.kind === 'refuse' && planned.isEarly && !isOver() ? again : { facts, planned };
+      return planned.kind === 'refuse' && planned.isEarly && !isOver() ? again : planned;
     });
   }
 
@@ -217,28 +206,14 @@ export class Switchover {
     });
   }
 
-  /** The running or finished switchover. If its answer was lost, a failure is inferred from later facts. */
+  /** The running or finished switchover. */
   #found(): Begun | undefined {
     const begun = this.#begun;
     const { facts, status } = this.#deps.agent;
-    const answered = begun?.answered;
-    if (begun === undefined || facts === undefined || status === undefined) return begun;
-    if (begun.order !== undefined && answered === undefined) {
-      const answer = answerTo(
-        begun.order,
-        begun.plan,
-        this.#deps.clock.now().mono - begun.mono,
-        facts,
-        status,
-      );
-      if (answer !== undefined) this.#answered(begun, answer);
-      return this.#begun;
-    }
-    if (answered?.answer.kind !== 'doubt') return begun;
-    const found = failureOf(begun.plan, answered.answer, answered.mono, facts, status);
-    if (found === undefined) return begun;
-    const { because, ...undone } = found;
-    this.#answered({ ...begun, ...undone }, { kind: 'failed', because });
+    if (begun?.order === undefined || begun.answered || facts === undefined || status === undefined)
+      return begun;
+    const answer = answerTo(begun.order, begun.plan, this.#deps.clock.now().mono - begun.mono, facts, status);
+    if (answer !== undefined) this.#answered(begun, answer);
     return this.#begun;
   }
 
@@ -304,31 +279,12 @@ export class Switchover {
     wakeups.wake('a switchover is ordered');
   }
 
-  #begin(plan: SwitchoverPlan, facts: Facts): void {
-    const { clock, log, agent, service, inquirer } = this.#deps;
-    const limits = { signal: AbortSignal.timeout(takeoverMs), deadlineMs: takeoverMs };
-    const running = agent.assembled?.services
-      .map((s) => s.switchOver(facts, plan, service, limits))
-      .find((one) => one !== undefined);
-    if (running === undefined)
-      throw new OperatorError(
-        'refused',
-        'no service on this host can perform a switchover',
-        'run the command on a database host',
-      );
-    const { from, to, epoch } = plan;
-    const begun = { plan, mono: clock.now().mono };
-    this.#begun = begun;
-    log.warn({ epoch }, `a switchover from ${from.instance} to ${to.instance} begins`);
-    void (inquirer?.during(plan, running) ?? running).then((answer) => this.#answered(begun, answer));
-  }
-
-  #answered(begun: Begun, answer: TakeoverAnswer): void {
+  #answered(begun: Begun, answer: SwitchoverAnswer): void {
     const { clock, log, wakeups } = this.#deps;
     this.#begun = { ...begun, answered: { answer, mono: clock.now().mono } };
     const { epoch, to } = begun.plan;
-    const why = answer.kind === 'done' ? '' : `: ${answer.because}`;
-    log.warn({ epoch }, `the takeover by ${to.instance} ${endings[answer.kind]}${why}`);
+    const result = answer.kind === 'done' ? 'is done' : `has failed: ${answer.because}`;
+    log.warn({ epoch }, `the switchover to ${to.instance} ${result}`);
     wakeups.wake('a switchover was answered');
   }
 }

@@ -22,7 +22,7 @@ import type { Repository } from '../../model/repository.ts';
 import type { DataPlaces } from '../../model/root-replacement.ts';
 import type { SqlAccess, SqlHost } from '../../model/sql-access.ts';
 import type { SqlClient } from '../../model/sql-client.ts';
-import type { FindErrant, SwitchoverPlan } from '../../model/switchover.ts';
+import type { FindErrant } from '../../model/switchover.ts';
 import type { Serving, Verdict } from '../../model/verdict.ts';
 import type { DesiredStage, PackageWant, WaitWant } from '../../model/want.ts';
 import type { BaseFacts, EffectiveOptions, Offer, Profile, ProfileInput, ServicePorts } from './profile.ts';
@@ -145,8 +145,6 @@ const bindOperations = <Options, Observed>(
     instanceMetadata: bind(profile.instanceMetadata),
     mainUnit: (facts: Facts) => profile.mainUnit?.(at(facts), own(facts)),
     arbiter: bind(arbiter?.viewCluster),
-    switchOver: (facts: Facts, plan: SwitchoverPlan, ports: ServicePorts, ctx: CallContext) =>
-      arbiter?.switchOver(at(facts), facts, plan, ports, ctx),
     unblock: (facts: Facts, request: UnblockRequest, ports: ServicePorts, ctx: CallContext) =>
       arbiter?.unblock(at(facts), facts, request, ports, ctx),
     isDrained: (facts: Facts) => bind(data?.isDrained)(facts) ?? true,

@@ -34,7 +34,7 @@ import type { ServerDisk } from '../../model/server-disk.ts';
 import type { ServerWatch } from '../../model/server-watch.ts';
 import type { SqlAccess, SqlHost } from '../../model/sql-access.ts';
 import type { SqlClient } from '../../model/sql-client.ts';
-import type { FindErrant, SwitchoverPlan, TakeoverAnswer } from '../../model/switchover.ts';
+import type { FindErrant } from '../../model/switchover.ts';
 import type { Serving, Verdict } from '../../model/verdict.ts';
 import type { DesiredStage, FileWant, PackageWant, WaitWant } from '../../model/want.ts';
 import type { ServicePorts } from './ports.ts';
@@ -172,15 +172,6 @@ export interface LeaderOperations<Options, Observed> {
   readonly findCoordinator: PureOperation<Options, Observed, Coordination>;
 }
 
-/** Carries out what an operator has asked for. */
-type Order<Options, Request, Answer> = (
-  input: ProfileInput<Options>,
-  facts: Facts,
-  request: Request,
-  ports: ServicePorts,
-  ctx: CallContext,
-) => Promise<Answer>;
-
 /** The operations of a service that watches the primary and names its successor. */
 export interface ArbiterOperations<Options, Observed> {
   /** Returns the arbiter's view of the cluster, as evidence for who may write. The query began after `facts.roles` was read. */
@@ -188,12 +179,16 @@ export interface ArbiterOperations<Options, Observed> {
   /** Checks whether the arbiter on this host has stopped listening. Called at each `agent status`, so it must be cheap. */
   readonly isDown?: (input: ProfileInput<Options>, ports: ServicePorts, ctx: CallContext) => Promise<boolean>;
   /**
-   * Performs a switchover that an operator ordered; nothing else may call it. Only this and `unblock` change anything from
-   * within a profile. It lasts as long as the switchover. Never throws.
+   * Carries out an operator's request; nothing else may call it, because a profile changes nothing otherwise. Throws OperatorError if it
+   * is refused or has no effect.
    */
-  readonly switchOver: Order<Options, SwitchoverPlan, TakeoverAnswer>;
-  /** Carries out an operator's request; nothing else may call it. Throws OperatorError if it is refused or has no effect. */
-  readonly unblock: Order<Options, UnblockRequest, Unblocked>;
+  readonly unblock: (
+    input: ProfileInput<Options>,
+    facts: Facts,
+    request: UnblockRequest,
+    ports: ServicePorts,
+    ctx: CallContext,
+  ) => Promise<Unblocked>;
   /** Returns the settings that `agent drill` needs. */
   readonly drillSettings: PureOperation<Options, Observed, DrillSettings>;
 }

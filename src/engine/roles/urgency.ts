@@ -83,13 +83,10 @@ const promotionCauses = ({ promotion }: Pick<Facts, 'promotion'>): readonly Caus
 const electionCauses = ({
   election,
   switchover,
-  inquiry,
   peers,
-}: Pick<Facts, 'election' | 'switchover' | 'inquiry' | 'peers'>): readonly Cause[] => {
+}: Pick<Facts, 'election' | 'switchover' | 'peers'>): readonly Cause[] => {
   const { outage } = election ?? {};
-  const orders = [{ switchover, inquiry }, ...peers.map(({ status }) => status)].map(
-    (reported) => reported?.switchover ?? (reported?.inquiry?.begun ? reported.inquiry : undefined),
-  );
+  const orders = [switchover, ...peers.map(({ status }) => status?.switchover)];
   return [
     ...(outage === undefined
       ? []

@@ -18,9 +18,8 @@ const publishedAt = (input: RoleInput, entry: VotersEntry, { host }: ServerAddre
 };
 
 /**
- * Claims a new epoch on the writable primary. Undefined while no recovery names another host, and with fast fencing: there the
- * successor is already writable, and the higher epoch wins. The new epoch makes the primary read-only until it is activated. To
- * keep that to about a second, the primary claims only when all conditions for activation hold.
+ * Claims a new epoch on the writable primary. Undefined while no recovery names another host. The new epoch makes the primary
+ * read-only until it is activated. To keep that to about a second, the primary claims only when all conditions for activation hold.
  */
 export const reclaim = (
   input: RoleInput,
@@ -28,8 +27,8 @@ export const reclaim = (
   entry: VotersEntry,
   top: ClaimEntry,
 ): Advice | undefined => {
-  const { arbiter, fencing } = input;
-  if (arbiter?.kind !== 'known' || fencing === 'fast') return undefined;
+  const { arbiter } = input;
+  if (arbiter?.kind !== 'known') return undefined;
   const view = arbiter.value;
   const recovery = currentRecovery(input, record, view);
   // A takeover makes the old primary read-only itself. But even an acknowledged recovery or takeover names a successor.

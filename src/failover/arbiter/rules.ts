@@ -17,7 +17,7 @@ import { reclaim } from './reclaim.ts';
 import { isRunning, recoveryOf, settledNow } from './recoveries.ts';
 import { successor } from './successor.ts';
 import { isBypassed, mayKeepView } from './view.ts';
-import { hasMadeWritable, hasPromoted, withoutLease } from './writable.ts';
+import { hasMadeWritable, withoutLease } from './writable.ts';
 
 /** `top`: the highest claim. */
 type Reading = [input: RoleInput, record: RoleRecord, entry: VotersEntry, top: ClaimEntry];
@@ -84,8 +84,6 @@ interface ArbiterRules {
   // Fencing.
   /** Whether this server may stay writable for now without an active epoch. */
   hasMadeWritable(input: RoleInput, record: RoleRecord, top: ClaimEntry): boolean;
-  /** Whether this claim's holder is writable already, so that it has no fence wait. */
-  hasPromoted(input: RoleInput, top: ClaimEntry): boolean;
   /** Names the hosts that it may have made writable, and that no lease limits. `unfenced`: earlier claims without a proof. */
   withoutLease(
     input: RoleInput,
@@ -126,7 +124,6 @@ export const arbiter: ArbiterRules = {
   untilAsked,
   settled: settledNow,
   hasMadeWritable,
-  hasPromoted,
   withoutLease,
   beforeOpened,
   beforeWritable,

@@ -40,9 +40,9 @@ export const isStoreOut = (seen: Seen, self: string, least: 'brief' | 'lasting' 
  * `objectionMs`, so only a takeover that had passed it can have made another server writable.
  */
 export const outlastsArbiter = (input: RoleInput, record: RoleRecord, entry: VotersEntry): boolean => {
-  const { at, local, self, arbiter, fencing } = input;
+  const { at, local, self, arbiter } = input;
   const isDue = local.closedSince !== undefined && at.mono - local.closedSince >= objectionMs;
-  if (fencing === 'fast' || !isDue || !isStoreOut(input, self.instance, 'lasting')) return false;
+  if (!isDue || !isStoreOut(input, self.instance, 'lasting')) return false;
   const readOnly = entry.members
     .filter(({ instance }) => instance !== self.instance && !isGivenUp(input, instance))
     .map(({ instance }) => freshServer(input, instance).readOnly);

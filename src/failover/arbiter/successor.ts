@@ -12,8 +12,7 @@ import { currentRecovery, isSourceOfAll, successorOf } from './recoveries.ts';
 
 /**
  * Waits while the recorded primary's own agent reports its server writable. That primary did not die, and a claim would lose
- * its newer writes. A takeover counts as undone only when Orchestrator also sees the old primary writable. With fast fencing
- * the successor is writable already, so it does not wait.
+ * its newer writes. A takeover counts as undone only when Orchestrator also sees the old primary writable.
  */
 const stillServes = (
   input: RoleInput,
@@ -22,7 +21,7 @@ const stillServes = (
   { kind }: SeenRecovery,
 ): WaitDecision | undefined => {
   const opened = lastActivated(record);
-  if (opened === undefined || (input.fencing === 'fast' && input.local.open)) return undefined;
+  if (opened === undefined) return undefined;
   const status = recordStatusOf(input, opened.holder.instance);
   const { readOnly, server } = freshServer(input, opened.holder.instance);
   if (status === undefined || server !== opened.holder.server || readOnly !== false) return undefined;

@@ -1,5 +1,5 @@
 /**
- * Finds the servers that Orchestrator has made writable, or may have (the fencing, lease and fast-fencing rules in
+ * Finds the servers that Orchestrator has made writable, or may have (the fencing and lease rules in
  * docs/internals/protocol.md). Pure.
  */
 
@@ -30,7 +30,7 @@ const takeoverOf = (input: RoleInput, record: RoleRecord, top: ClaimEntry) => {
  * Whether a takeover made this server writable, and the old primary read-only. This server may then stay writable while it
  * claims the epoch, but `/primary` does not report it as the primary yet.
  */
-const isTakenOver = (input: RoleInput, record: RoleRecord, top: ClaimEntry): boolean => {
+export const hasMadeWritable = (input: RoleInput, record: RoleRecord, top: ClaimEntry): boolean => {
   const { openSince } = input.local;
   const opened = lastActivated(record);
   if (openSince === undefined || opened === undefined) return false;
@@ -40,17 +40,6 @@ const isTakenOver = (input: RoleInput, record: RoleRecord, top: ClaimEntry): boo
   const seen = takeoverOf(input, record, top)?.view.servers.find((s) => s.address.host === holder);
   return seen?.alive === true && seen.readOnly;
 };
-
-/** With fast fencing Orchestrator makes the successor writable, so a server is fenced only if the primary moved away from it. */
-const isMovedHere = (input: RoleInput, record: RoleRecord, top: ClaimEntry): boolean => {
-  if (sameHolder(top.holder, input.self)) return true;
-  if (input.arbiter?.kind === 'known') return takeoverOf(input, record, top) !== undefined;
-  // If this agent made the server writable, it was the primary of an older epoch.
-  return input.opening?.start !== input.local.start;
-};
-
-export const hasMadeWritable = (input: RoleInput, record: RoleRecord, top: ClaimEntry): boolean =>
-  (input.fencing === 'fast' ? isMovedHere : isTakenOver)(input, record, top);
 
 /**
  * The address of the primary that this epoch directly succeeds. A takeover gives it no grace period: in every record that it can
@@ -107,10 +96,6 @@ const writableWithoutEpoch = (
     .map((address) => nameAt(input, address));
 };
 
-/** With fast fencing, Orchestrator has already made a recovery's successor writable. Any other claimant waits for the fence. */
-export const hasPromoted = ({ fencing }: RoleInput, { recoveryUid }: ClaimEntry): boolean =>
-  fencing === 'fast' && recoveryUid !== null;
-
 export const withoutLease = (
   input: RoleInput,
   record: RoleRecord,
@@ -118,7 +103,6 @@ export const withoutLease = (
   unfenced: readonly ClaimEntry[],
   claimed: number,
 ): readonly string[] => {
-  if (hasPromoted(input, top)) return [];
   // Its agent may have hung since the claim. Then the grace period limits the server, not the lease of its epoch.
   const taken = unfenced
     .filter((entry) => entry.takeover === true && activationOf(record, entry.epoch) === undefined)

@@ -1,4 +1,5 @@
 /** Decides whether a primary gives way to a host with a better disk (the disk rule in docs/internals/protocol.md). Pure. */
+
 import { quorumOf } from '../../cluster/members/digest.ts';
 import { clusterStatuses, highestClaim } from '../../cluster/record/epochs.ts';
 import { newestVoters } from '../../cluster/voters/listed.ts';
@@ -7,6 +8,7 @@ import type { Facts } from '../../model/facts.ts';
 import type { PeerAnswer, PeerStatus } from '../../model/peer.ts';
 import { lastKnown } from '../../model/reading.ts';
 import { countWitnesses } from '../drill/acknowledgers.ts';
+import { leftToArbiter } from '../election/outage.ts';
 import { serverReport } from '../role/server-report.ts';
 import { diskReport } from './report.ts';
 
@@ -70,7 +72,7 @@ export const roomierHosts = (input: DiskInput): readonly string[] => {
 };
 
 const failsOver = ({ election, arbiter }: DiskInput['facts']): boolean =>
-  election === undefined
+  election === undefined || election.forbidden === leftToArbiter
     ? arbiter?.kind === 'known' && arbiter.value.enabled === true
     : election.forbidden === undefined;
 

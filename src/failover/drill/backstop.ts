@@ -22,8 +22,8 @@ type SnapshotOrRefusal = DrillSnapshot | Exclude<ReturnType<typeof switchoverSna
 const backsUp = (input: SwitchoverInput, service: string): boolean =>
   serverReport.anyAge(input.own, service).elects === 'backstop' &&
   [...statusesOf(input).values()].every((status) => {
-    const { server, elects } = serverReport.anyAge(status, service);
-    return server === undefined || elects !== undefined;
+    const { server, elects, castsNoVote } = serverReport.anyAge(status, service);
+    return server === undefined || (elects !== undefined && !castsNoVote);
   });
 
 /** Whether the agents would elect without waiting for Orchestrator, if the primary's host were lost. */

@@ -15,11 +15,11 @@ import { type DrillFailure, type SimulatedHooks, simulateHooks } from './hooks.t
 import { type DrillRun, runDrill } from './run.ts';
 import { answerOf, type DrillSnapshot, type DrillWorld, withServer } from './world.ts';
 
-/** `target` is the successor that a takeover names. */
+/** `target` is the successor that a switchover names. */
 export interface DrillInput extends SwitchoverInput {
   /** Instance id or address of the host to lose. Default: the primary. */
   readonly lose?: string;
-  /** Simulate a planned takeover instead of a loss. */
+  /** Simulate a switchover instead of a loss. */
   readonly graceful: boolean;
   readonly settings: DrillSettings;
   /** The maintenance declared to this host's hooks (the veto file's content); empty if there is none. */
@@ -50,21 +50,19 @@ export const worldOf = (snapshot: DrillSnapshot, settings: DrillSettings): Drill
 
 /** The simulated cluster at the moment when Orchestrator names the successor. */
 const moved = (world: DrillWorld, failure: DrillFailure, simulated: SimulatedHooks): DrillWorld => {
-  const { failed, successor, graceful } = failure;
+  const { failed, successor } = failure;
   const { named } = simulated;
-  // With fast fencing, as in a takeover, Orchestrator makes the successor writable.
-  const opens = graceful || world.settings.fencing === 'fast';
   if (named?.failed === undefined || named.successor === undefined) return world;
   const at = ({ address, port }: Place) => ({ host: address, port });
   const seen = (server: SeenServer): SeenServer => {
     const { host } = server.address;
-    if (host === failed.address) return { ...server, alive: graceful, readOnly: true };
-    if (host === successor.address) return { ...server, readOnly: !opens };
+    if (host === failed.address) return { ...server, alive: false, readOnly: true };
+    if (host === successor.address) return { ...server, readOnly: true };
     return { ...server, master: at(successor) };
   };
   const recovery: ArbiterView['recoveries'][number] = {
     uid: named.uid ?? '',
-    kind: graceful ? 'takeover' : 'master',
+    kind: 'master',
     failed: { host: named.failed.host, port: named.failed.port ?? failed.port },
     successor: { host: named.successor.host, port: named.successor.port ?? successor.port },
     successful: true,
@@ -77,10 +75,8 @@ const moved = (world: DrillWorld, failure: DrillFailure, simulated: SimulatedHoo
   for (const { instance } of statuses.values()) {
     const patch =
       instance === successor.instance
-        ? { replicatesFrom: null, readOnly: !opens }
-        : instance === failed.instance
-          ? { readOnly: true }
-          : { replicatesFrom: successor.address };
+        ? { replicatesFrom: null, readOnly: true }
+        : { replicatesFrom: successor.address };
     next = withServer(next, instance, patch);
   }
   return next;
@@ -166,7 +162,7 @@ export const simulateRecovery = (
   world: DrillWorld,
   to: Voter,
 ): DrillCase => {
-  const { settings, veto, graceful, own, facts } = input;
+  const { settings, veto, own, facts } = input;
   const { writer, list, view } = snapshot;
   const failed = placeOf(snapshot, writer);
   const successor = placeOf(snapshot, to);
@@ -177,15 +173,13 @@ export const simulateRecovery = (
     replicas: followers.map((voter) => placeOf(snapshot, voter)),
     cluster: own.cluster,
     leader: view.leader,
-    graceful,
     at: facts.at,
     vetoes: settings.vetoes ?? [],
     veto,
   };
   const simulated = simulateHooks(failure);
-  const left = graceful ? world : without(world, writer.instance);
-  const run = runDrill(moved(left, failure, simulated), {
-    ...(graceful ? {} : { lost: writer.instance }),
+  const run = runDrill(moved(without(world, writer.instance), failure, simulated), {
+    lost: writer.instance,
     first: to.instance,
   });
   const ends = run.ends && simulated.named !== undefined;

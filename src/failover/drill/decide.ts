@@ -34,7 +34,7 @@ const takeoverDrill = (input: DrillInput, snapshot: SwitchoverSnapshot, world: D
   const to = list.members.find(({ instance }) => instance === plan.to.instance) ?? plan.to;
   return {
     ...common,
-    cases: [(snapshot.byAgents ? simulateElection : simulateRecovery)(input, snapshot, world, to)],
+    cases: [simulateElection(input, snapshot, world, to)],
     blocks,
     concerns: [],
   };

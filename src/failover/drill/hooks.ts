@@ -18,7 +18,6 @@ export interface DrillFailure {
   readonly cluster: string;
   /** Address of the raft leader, on whose host the hooks run. */
   readonly leader: string;
-  readonly graceful: boolean;
   readonly at: Instant;
   /** Phases that are configured only for a veto. */
   readonly vetoes: readonly string[];
@@ -26,28 +25,25 @@ export interface DrillFailure {
   readonly veto: string;
 }
 
-/** The hook phases in order, as recorded for a primary's death and for a takeover. */
+/** The hook phases in order, as recorded for a primary's death. */
 const death = ['detection', 'pre', 'post-master', 'post'];
-const takeover = ['pre-graceful', ...death, 'post-graceful'];
 
 const endpoint = ({ address, port }: Place): string => `${address}:${port}`;
 
 /** Orchestrator gives a detection and its recovery different UIDs. */
-const uidOf = (phase: string, { at }: DrillFailure): string => {
-  if (phase === 'pre-graceful') return '';
-  return phase === 'detection' ? `${at.wall}000000:d` : `${at.wall}000001:d`;
-};
+const uidOf = (phase: string, { at }: DrillFailure): string =>
+  phase === 'detection' ? `${at.wall}000000:d` : `${at.wall}000001:d`;
 
 /** Every phase of a drill names the successor, except `detection` and `pre`. */
 const namesSuccessor = (phase: string): boolean => phaseOf(phase)?.needs.includes('SUCCESSOR_HOST') === true;
 
 export const environmentOf = (phase: string, failure: DrillFailure): Record<string, string> => {
-  const { failed, successor, replicas, cluster, leader, graceful } = failure;
+  const { failed, successor, replicas, cluster, leader } = failure;
   const chosen = namesSuccessor(phase);
   return {
     ORC_AUTO_INTERMEDIATE_MASTER_RECOVERY: 'true',
     ORC_AUTO_MASTER_RECOVERY: 'true',
-    ORC_COMMAND: graceful ? 'graceful-master-takeover-auto' : '',
+    ORC_COMMAND: '',
     ORC_COUNT_REPLICAS: String(replicas.length),
     ORC_FAILED_HOST: failed.address,
     ORC_FAILED_PORT: String(failed.port),
@@ -68,11 +64,11 @@ export const environmentOf = (phase: string, failure: DrillFailure): Record<stri
     ...(chosen
       ? {
           ORC_SUCCESSOR_ALIAS: '',
+          ORC_SUCCESSOR_BINLOG_COORDINATES: '',
           ORC_SUCCESSOR_HOST: successor.address,
           ORC_SUCCESSOR_PORT: String(successor.port),
         }
       : {}),
-    ...(chosen && phase !== 'pre-graceful' ? { ORC_SUCCESSOR_BINLOG_COORDINATES: '' } : {}),
   };
 };
 
@@ -89,10 +85,10 @@ export interface SimulatedHooks {
 
 /** Runs through the hooks in order. After a veto by a declared maintenance, no further hook is called. */
 export const simulateHooks = (failure: DrillFailure): SimulatedHooks => {
-  const { graceful, vetoes, veto, at, leader } = failure;
+  const { vetoes, veto, at, leader } = failure;
   const hooks: DrillHook[] = [];
   let named: HookFacts | undefined;
-  for (const phase of graceful ? takeover : death) {
+  for (const phase of death) {
     if (phaseOf(phase)?.veto !== 'never' && !vetoes.includes(phase)) continue;
     const event = makeEvent(phase, environmentOf(phase, failure), at.wall, 0);
     const facts = factsOf(event);
@@ -104,7 +100,7 @@ export const simulateHooks = (failure: DrillFailure): SimulatedHooks => {
       ...(stopped === undefined ? {} : { veto: stopped }),
     });
     if (stopped !== undefined) return { hooks, named: undefined };
-    if (event.phase !== 'pre-graceful' && facts.successor !== undefined) named = facts;
+    if (facts.successor !== undefined) named = facts;
   }
   return { hooks, named };
 };

@@ -40,7 +40,7 @@ export const drillReport = (decision: DrillDecision): DrillReport => {
 const seconds = (ms: number): string => `${(ms / 1_000).toFixed(1)} s`;
 
 const fenceReasons: { readonly [how in DrillFence['previousClosed']]: string } = {
-  none: 'Orchestrator makes the successor writable at once (fencing: fast)',
+  none: 'no server was the primary before',
   ack: "the old primary's agent reports it fenced",
   gone: "the old primary's machine is terminated",
   lease: "until the old primary's lease has expired and it has fenced itself",

@@ -192,7 +192,6 @@ export const inputOf = (world: DrillWorld, id: string): RoleInput | undefined =>
     bootstrapTimeoutMs: 0,
     gtid: gtidsOf(settings.lacks ?? ((a, b) => (a === b ? [] : [b]))),
     roleStore: settings.roleStore ?? 'ssm',
-    fencing: settings.fencing ?? 'strict',
     ...durabilityOf(publishedOf(world, id), status),
   };
 };

@@ -40,6 +40,7 @@ export const patienceMs = {
   coldStart: 30_000,
 } as const;
 
+export const leftToArbiter = 'only Orchestrator replaces a lost primary';
 export const notLosslessYet = 'automatic failover begins once commits are lossless';
 
 interface Seen {
@@ -148,6 +149,12 @@ const isUnderWay = ({ own, peers, service }: ElectionInput, { epoch }: ClaimEntr
     },
   );
 
+/** Orchestrator does not replace a switchover's successor that is lost before it is writable, so the agents always do. */
+const whyNoVote = ({ input, own, top, isOpened }: Seen): string | undefined => {
+  if (changeOverReport.decode(input.own).awaitsLossless) return notLosslessYet;
+  return own.castsNoVote && (isOpened || top.elected === undefined) ? leftToArbiter : undefined;
+};
+
 export interface Tracked {
   readonly election: Election;
   /** When this was seen, ms since boot. */
@@ -166,9 +173,7 @@ export const trackElection = (tracked: Tracked | undefined, snapshot: ElectionIn
   const { mono } = snapshot.at;
   const votes = newestVoters(record)?.members.some(({ instance }) => instance === snapshot.self) === true;
   const orders = arbiter.trackOrders(before?.orders, snapshot, seen.address);
-  const forbidden = changeOverReport.decode(snapshot.own).awaitsLossless
-    ? notLosslessYet
-    : arbiter.banOn(orders, seen.address, snapshot.at.wall);
+  const forbidden = whyNoVote(seen) ?? arbiter.banOn(orders, seen.address, snapshot.at.wall);
   const hasSeenPrimary = before?.hasSeenPrimary === true || seen.report?.readOnly === false;
   const isColdStart =
     !hasSeenPrimary && arbiter.isStarting(before, snapshot) && !isUnderWay(snapshot, opened);

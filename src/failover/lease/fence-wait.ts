@@ -111,7 +111,6 @@ export const fenceWaitOf = (
     const previousClosed = older.every(({ closed }) => closed === 'ack') ? 'ack' : 'gone';
     return { until: claimed, previousClosed, unproved };
   }
-  if (arbiter.hasPromoted(input, top)) return { until: claimed, previousClosed: 'none', unproved };
   const holders = [...open, ...unseen.map(() => ({ terms: longestTerms }))];
   const until = leasesOver(input, holders, claimed, input.claimed?.lastProof);
   return { until, previousClosed: 'lease', unproved };

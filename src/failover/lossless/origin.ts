@@ -30,19 +30,14 @@ export const leastVoters = 3;
 const sizeOf = (record: RoleRecord | undefined): number =>
   Math.max(0, ...(record?.voters ?? []).map(({ members }) => members.length));
 
-interface Choice {
-  readonly option: DurabilityOption;
-  readonly fencing: 'strict' | 'fast';
-}
-
 /** The durability that the configuration asks for. What is in force is in the record. */
 export const wantedDurability = (
-  { option, fencing }: Choice,
+  option: DurabilityOption,
   record: RoleRecord | undefined,
   hasDefault = hasSafeDefaults(record) || factsOf(record).wasLossless,
 ): Durability => {
   const isAlone = record !== undefined && newestVoters(record)?.members.length === 1;
   if (option === 'lossless') return isAlone ? 'async' : option;
   if (option !== undefined) return option === 'default' ? 'async' : option;
-  return hasDefault && fencing === 'strict' && sizeOf(record) >= leastVoters ? 'lossless' : 'async';
+  return hasDefault && sizeOf(record) >= leastVoters ? 'lossless' : 'async';
 };

@@ -29,9 +29,8 @@ const othersOf = (input: RoleInput, { members }: VotersEntry) =>
     .filter(({ instance }) => instance !== input.self.instance)
     .map(({ instance }) => freshServer(input, instance));
 
-export const wantsLossless = ({ durability, fencing }: RoleInput, record: RoleRecord): boolean =>
-  wantedDurability({ option: durability?.option, fencing }, record) === 'lossless' &&
-  durability?.report.capable === true;
+export const wantsLossless = ({ durability }: RoleInput, record: RoleRecord): boolean =>
+  wantedDurability(durability?.option, record) === 'lossless' && durability?.report.capable === true;
 
 /**
  * The `lossless` field of the next claim. A cluster becomes lossless only while every voter can take part and enough acknowledge,
@@ -55,12 +54,12 @@ export const nextTerms = (input: RoleInput, record: RoleRecord, entry: VotersEnt
  * becomes lossless afterwards.
  */
 export const firstTerms = (input: RoleInput, entry: VotersEntry): Terms => {
-  const { durability, fencing, local } = input;
+  const { durability, local } = input;
   if (durability?.report.capable !== true || (local.adopted && local.restored === undefined))
     return undefined;
   const size = entry.members.length;
-  const isDefault = fencing === 'strict' && size >= leastVoters;
-  const isWanted = durability.option === undefined ? isDefault : durability.option === 'lossless' && size > 1;
+  const isWanted =
+    durability.option === undefined ? size >= leastVoters : durability.option === 'lossless' && size > 1;
   const isUnable = othersOf(input, entry).some(
     (reported) => reported.executed !== undefined && !reported.durability?.capable,
   );

@@ -35,10 +35,9 @@ const waitForFence = (input: RoleInput, { until, unproved: hosts }: FenceWait): 
   due: until,
 });
 
-/** t_claim, or the wait for it. With fast fencing there is no such wait. */
+/** t_claim, or the wait for it. */
 const claimedAt = (input: RoleInput, entry: VotersEntry, top: ClaimEntry): number | WaitDecision => {
   const { epoch } = top;
-  if (arbiter.hasPromoted(input, top)) return Number.NEGATIVE_INFINITY;
   if (input.claimed?.epoch === epoch) return input.claimed.mono;
   return (
     unacknowledged(input, entry, epoch) ??

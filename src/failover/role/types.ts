@@ -158,7 +158,6 @@ export interface RoleInput {
   /** The kind of store. The staleness of its readings is a term of the fence wait (the lease rule). */
   readonly roleStore: RolesConfig['provider'];
   /** See the fast-fencing rule in docs/internals/protocol.md. */
-  readonly fencing: 'strict' | 'fast';
   /** Absent: the server never waits for replicas. */
   readonly durability?: OwnDurability;
 }

@@ -77,10 +77,10 @@ export const noCheckpoint = ({ from, to }: SwitchoverPlan): Objection => ({
   remedy: `mend its disk or its agent, or accept the stall: ${forced(to.instance)}`,
 });
 
-/** The objection to a successor's backlog. `--force` helps only in a takeover: the agents give up after that time anyway. */
-export const backlogOf = ({ to, byAgents }: SwitchoverPlan): Objection => ({
+/** The objection to a successor's backlog. `--force` does not help, because the agents give up after that time anyway. */
+export const backlogOf = ({ to }: SwitchoverPlan): Objection => ({
   because: `${to.instance} needs more than ${stallSeconds} s to apply what it has received, and writes would stall meanwhile`,
-  remedy: `try again when it has caught up${byAgents ? '' : `, or accept the stall: ${forced(to.instance)}`}`,
+  remedy: 'try again when it has caught up',
 });
 
 /** Objects if the target began to shut down, or stopped answering, during the inquiry. */

@@ -77,34 +77,23 @@ export const switchoverSnapshotOf = (
   };
 };
 
-/** The voters whose agents leave switchovers to Orchestrator. */
-const forTakeover = (input: SwitchoverInput, service: string): readonly Voter[] => {
-  const record = lastKnown(input.facts.roles)?.value;
-  const statuses = statusesOf(input);
-  return ((record && newestVoters(record))?.members ?? []).filter(({ instance }) => {
-    const { server, switchesOver } = serverReport.anyAge(statuses.get(instance), service);
-    return server !== undefined && !switchesOver;
-  });
-};
-
-/** The snapshot for the way that a switchover would take. Beside Orchestrator, the agents perform it if all that answer agree. */
+/** The snapshot for a switchover. It rests on the agents' reports, also beside an Orchestrator, which need not answer. */
 export const plannedSnapshotOf: typeof switchoverSnapshotOf = (input) => {
-  const { facts, own } = input;
+  const { facts } = input;
+  if (facts.arbiter === undefined) return switchoverSnapshotOf(input);
   const service = serviceOf(input.own) ?? '';
-  if (!serverReport.anyAge(own, service).switchesOver || forTakeover(input, service).length > 0)
-    return switchoverSnapshotOf(input);
   const view = viewBeside(viewOfAgents(facts, statusesOf(input), service), facts.arbiter);
   const snapshot = switchoverSnapshotOf({ ...input, facts: { ...facts, arbiter: known(view, facts.at) } });
   return 'kind' in snapshot ? snapshot : { ...snapshot, facts, byAgents: true };
 };
 
 /** The veto of Orchestrator's hook before a takeover holds for the agents too. */
-const vetoed = ({ byAgents, facts, statuses }: SwitchoverSnapshot): readonly Objection[] => {
+const vetoed = ({ facts, statuses }: SwitchoverSnapshot): readonly Objection[] => {
   const pause = clusterPause(facts.roles, facts.at);
   const vetoes = [...statuses.values()].some(({ services }) =>
     raftReport.ofEach(services).some(({ vetoesSwitchover }) => vetoesSwitchover),
   );
-  if (!byAgents || pause === undefined || !vetoes) return [];
+  if (pause === undefined || !vetoes) return [];
   const because = `hooks.veto.graceful forbids it while the cluster is ${describeClusterPause(pause)}`;
   return [{ because, remedy: 'agent resume --cluster' }];
 };
@@ -156,12 +145,12 @@ export const moving = (
 
 /** Without Orchestrator's word, a takeover may have made a silent server writable, and the successor would wait that out. */
 const unaccounted = (snapshot: SwitchoverSnapshot): readonly Objection[] => {
-  const { byAgents, facts, list } = snapshot;
+  const { facts, list } = snapshot;
   const silent = list.members.filter(
     ({ instance }) =>
       publishedOf(snapshot, instance).readOnly === undefined && !isTerminated(facts, instance),
   );
-  if (!byAgents || facts.arbiter?.kind !== 'unknown' || silent.length === 0) return [];
+  if (facts.arbiter?.kind !== 'unknown' || silent.length === 0) return [];
   const names = silent.map(nameOfVoter).join(', ');
   return [
     {
@@ -183,28 +172,15 @@ const aboutPrimary = (snapshot: SwitchoverSnapshot): readonly Objection[] => {
     return [{ because: `the server of ${name} is not the one that holds epoch ${top.epoch}`, remedy }];
   if (status.acknowledged !== top.epoch)
     return [{ because: `the agent of the primary ${name} has not acknowledged epoch ${top.epoch}`, remedy }];
-  if (snapshot.byAgents && status.ballot === undefined)
-    return [{ because: `the agent of the primary ${name} does not have failover: agents`, remedy }];
-  if (snapshot.byAgents && status.paused === true)
+  if (status.paused === true)
     return [
       {
         because: `the agent of the primary ${name} is paused`,
         remedy: `on ${writer.instance}: agent resume`,
       },
     ];
-  const seen = seenAt(snapshot, writer.address);
   if (readOnly === undefined && full) return [noConnectionOn(name)];
   if (readOnly !== false) return [{ because: `the primary ${name} is read-only or unreachable`, remedy }];
-  if (seen?.alive !== true)
-    return [{ because: `Orchestrator does not see the primary ${name} alive and writable`, remedy }];
-  // The primary became writable after Orchestrator's last poll.
-  if (seen.readOnly)
-    return [
-      {
-        because: `Orchestrator has not seen yet that the primary ${name} is writable`,
-        remedy: 'try again in a few seconds',
-      },
-    ];
   return [];
 };
 
@@ -223,64 +199,36 @@ const quorum = ({ list, top, statuses }: SwitchoverSnapshot): readonly Objection
   ];
 };
 
-/** Messages about dead replicas, which Orchestrator cannot move below the new primary. The takeover goes on without them. */
-const leftOut = ({ view, list, writer }: SwitchoverSnapshot, target: Voter): readonly string[] =>
-  view.servers
-    .filter(({ master, alive }) => master?.host === writer.address && !alive)
-    .filter(({ address }) => address.host !== target.address)
-    .map(({ address: { host } }) => {
-      const voter = list.members.find(({ address }) => address === host);
-      const name = voter === undefined ? host : nameOfVoter(voter);
-      return `${name} does not answer Orchestrator: the switchover goes ahead without it, and its agent repoints it to ${nameOfVoter(target)} when it is back`;
-    });
-
-const byOrchestrator = (snapshot: SwitchoverSnapshot, target: Voter, claim: string): readonly string[] => {
-  const from = nameOfVoter(snapshot.writer);
-  const to = nameOfVoter(target);
-  return [
-    `Orchestrator repoints the other replicas to ${to}, and sets ${from} read_only: writes fail from then on`,
-    `when ${to} has applied everything, Orchestrator makes it writable; its agent ${claim}`,
-    `once the agent of ${from} reports it fenced, /primary is 200 at ${to}; clients reconnect`,
-    `${from} replicates from ${to}`,
-    `if Orchestrator gives up, the agent of ${from} makes it writable again as soon as all other servers replicate from it`,
-    ...leftOut(snapshot, target),
-  ];
-};
-
-const byTheAgents = (snapshot: SwitchoverSnapshot, target: Voter, claim: string): readonly string[] => {
-  const from = nameOfVoter(snapshot.writer);
-  const to = nameOfVoter(target);
-  return [
-    `${from} becomes read-only and disconnects its clients: writes fail from then on`,
-    `when ${to} has applied everything, its agent ${claim}`,
-    `${to} becomes writable, and /primary is 200 there; clients reconnect`,
-    `${from} and the other servers replicate from ${to}`,
-    `if ${from} cannot be made read-only, or ${to} has not caught up two seconds later, ${from} stays the primary`,
-  ];
-};
-
-/** What `switchover: orchestrator` costs. */
-const withoutTakeover = (snapshot: SwitchoverSnapshot): readonly string[] =>
-  !snapshot.byAgents && publishedOf(snapshot, snapshot.writer.instance).elects === 'backstop'
-    ? [
-        'a hung Orchestrator can stop the writes for minutes; switchover: agents in the options of mysql, on every host, limits that to 10 s',
-      ]
-    : [];
+/** An agent that takes no part would neither drain nor hold its Orchestrator back. */
+const withoutPart = (snapshot: SwitchoverSnapshot): readonly Objection[] =>
+  snapshot.list.members
+    .filter(({ instance }) => {
+      const { server, elects, switchesOver } = publishedOf(snapshot, instance);
+      return server !== undefined && elects !== 'first' && !switchesOver;
+    })
+    .map((voter) => ({
+      because: `the agent of ${nameOfVoter(voter)} takes no part in switchovers`,
+      remedy: 'upgrade that agent, and give mysql there the same option failover as on the other hosts',
+    }));
 
 const sentencesOf = (snapshot: SwitchoverSnapshot, target: Voter): readonly string[] => {
   const { top, list, writer } = snapshot;
+  const from = nameOfVoter(writer);
   const to = nameOfVoter(target);
   const others = list.members.filter(
     ({ instance }) => ![writer.instance, target.instance].includes(instance),
   );
   const claim = `claims the epoch after ${top.epoch}, which ${quorumOf(list.members.length)} of ${list.members.length} voters acknowledge`;
   return [
-    ...(snapshot.byAgents ? byTheAgents : byOrchestrator)(snapshot, target, claim),
+    `${from} becomes read-only and disconnects its clients: writes fail from then on`,
+    `when ${to} has applied everything, its agent ${claim}`,
+    `${to} becomes writable, and /primary is 200 there; clients reconnect`,
+    `${from} and the other servers replicate from ${to}`,
+    `if ${from} cannot be made read-only, or ${to} has not caught up two seconds later, ${from} stays the primary`,
     ...others.flatMap((voter) => {
       const errant = withErrant(snapshot, voter);
       return errant === undefined ? [] : [`${errant.because}; it may be unable to replicate from ${to}`];
     }),
-    ...withoutTakeover(snapshot),
   ];
 };
 
@@ -301,6 +249,7 @@ export const decideSwitchover = (input: SwitchoverInput): SwitchoverDecision => 
           ...unaccounted(snapshot),
           ...moving(record, snapshot),
           ...aboutPrimary(snapshot),
+          ...withoutPart(snapshot),
           ...quorum(snapshot),
         ];
   const to = decideTarget(snapshot);
@@ -314,7 +263,6 @@ export const decideSwitchover = (input: SwitchoverInput): SwitchoverDecision => 
     epoch: snapshot.top.epoch,
     from: placeOf(snapshot, snapshot.writer),
     to: placeOf(snapshot, to),
-    ...(snapshot.byAgents ? { byAgents: true } : {}),
     ...(publishedOf(snapshot, snapshot.writer.instance).checkpoint && { checkpoints: true }),
     sentences: sentencesOf(snapshot, to),
   };

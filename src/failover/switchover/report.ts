@@ -2,10 +2,10 @@
 import type {
   Objection,
   Place,
+  SwitchoverAnswer,
   SwitchoverDecision,
   SwitchoverProgress,
   SwitchoverStep,
-  TakeoverAnswer,
 } from '../../model/switchover.ts';
 
 export interface SwitchoverReport {
@@ -21,8 +21,8 @@ export interface SwitchoverReport {
   readonly begun?: SwitchoverProgress & {
     /** ms since it started. */
     readonly elapsedMs: number;
-    /** Orchestrator's answer, once it has come. */
-    readonly answer?: TakeoverAnswer;
+    /** Absent while the order stands. */
+    readonly answer?: SwitchoverAnswer;
   };
 }
 
@@ -49,7 +49,6 @@ const name = (place: Place | undefined): string =>
 export const stepText = (step: SwitchoverStep, { from, to }: SwitchoverReport): string =>
   ({
     checkpointing: `${name(from)} writes its dirty buffers first, and stays writable meanwhile`,
-    answered: 'Orchestrator says that the takeover is done',
     claimed: `the agent of ${name(to)} has claimed the next epoch`,
     opened: `${name(to)} is writable: it is the primary`,
     closed: `the agent of ${name(from)} reports its server read-only`,

@@ -69,7 +69,7 @@ const newerThan = (snapshot: SwitchoverSnapshot, voter: Voter): string | undefin
   const own = publishedOf(snapshot, voter.instance);
   const series = seriesOf(own.version);
   if (series === undefined) return 'its version is not known';
-  const { statuses, writer, service, byAgents } = snapshot;
+  const { statuses, writer, service } = snapshot;
   if (
     upgradeStatusReport
       .anyAge(statuses.get(writer.instance), service)
@@ -78,8 +78,8 @@ const newerThan = (snapshot: SwitchoverSnapshot, voter: Voter): string | undefin
     return undefined;
   const older = snapshot.list.members.find((other) => {
     const { version, dialect, passive } = publishedOf(snapshot, other.instance);
-    // The old primary of an upgrade already replicates from the newer series. Orchestrator would refuse to move it.
-    if (passive !== undefined && byAgents) return false;
+    // The old primary of an upgrade already replicates from the newer series.
+    if (passive !== undefined) return false;
     // An instance refresh has replaced all others.
     if (other === writer && dialect === own.dialect && isLeaving(snapshot.facts, writer.instance))
       return false;
@@ -100,7 +100,7 @@ const byAgent = (snapshot: SwitchoverSnapshot, voter: Voter): string | undefined
   if (status === undefined) return 'its agent does not answer';
   if (status.paused === true) return 'its agent is paused';
   if (isOutdatedAgent(lastKnown(facts.roles)?.value, status)) return 'its agent has to be upgraded';
-  if (snapshot.byAgents && status.ballot === undefined) return 'its agent takes no part in elections';
+  if (status.ballot === undefined) return 'its agent takes no part in elections';
   if (status.record !== 'read' || status.acknowledged !== top.epoch)
     return `its agent has not acknowledged epoch ${top.epoch}`;
   return undefined;
@@ -117,18 +117,17 @@ export const unhealthyText = ({ about }: PeerStatus): string => {
   return `its stage ${stage.name} ${stage.result === 'failed' ? 'has failed' : 'is waiting'}`;
 };
 
-/** A primary does not need its own host's router, and a switchover by the agents needs no Orchestrator. */
-const lacksNothingNeeded = (status: PeerStatus, byAgents: boolean): boolean => {
+/** A primary does not need its own host's router, and a switchover needs no Orchestrator. */
+const lacksNothingNeeded = (status: PeerStatus): boolean => {
   const services = (status.about?.stages ?? []).map(({ name }) => name.split('/')[0] ?? '');
   const isNeedless = (service: string): boolean =>
-    serviceReport.anyAge(status, service).onlyRoutes ||
-    (byAgents && raftReport.anyAge(status, service).raft !== undefined);
+    serviceReport.anyAge(status, service).onlyRoutes || raftReport.anyAge(status, service).raft !== undefined;
   return services.length > 0 && services.every(isNeedless);
 };
 
-const byHealth = ({ statuses, byAgents }: SwitchoverSnapshot, voter: Voter): string | undefined => {
+const byHealth = ({ statuses }: SwitchoverSnapshot, voter: Voter): string | undefined => {
   const status = statuses.get(voter.instance);
-  return status === undefined || status.governor?.well === true || lacksNothingNeeded(status, byAgents)
+  return status === undefined || status.governor?.well === true || lacksNothingNeeded(status)
     ? undefined
     : unhealthyText(status);
 };
@@ -146,18 +145,15 @@ const byServer = (snapshot: SwitchoverSnapshot, voter: Voter): string | undefine
   const { readOnly, replicatesFrom, lagSeconds, passive, full } = publishedOf(snapshot, voter.instance);
   if (readOnly === undefined && full) return shutsAgentOut;
   const seen = seenAt(snapshot, voter.address);
-  if (seen?.alive !== true || seen.downtimed)
-    return snapshot.byAgents
-      ? 'its server does not answer'
-      : 'Orchestrator does not see it alive, or has it in downtime';
+  if (seen?.alive !== true) return 'its server does not answer';
   if (passive !== undefined) return passive;
   if (readOnly !== true) return 'its server is writable or unreachable';
-  if (replicatesFrom !== writer.address || seen.master?.host !== writer.address)
+  if (replicatesFrom !== writer.address)
     return `it does not replicate from the primary ${nameOfVoter(writer)} directly`;
   if (lagSeconds === undefined) return 'its replication does not run, or its lag is not known';
   if (lagSeconds > successorLagSeconds)
     return `it is ${lagSeconds} s behind, ${successorLagSeconds} s are allowed`;
-  if (snapshot.byAgents && seen.excluded === true)
+  if (seen.excluded === true)
     return "an operator's downtime or filter in Orchestrator keeps it from being promoted";
   return seen.barred === true ? 'Orchestrator may not promote it: its promotion rule is must_not' : undefined;
 };

@@ -69,11 +69,7 @@ const problemOf = (
 const hindranceOf = (facts: Facts): string | undefined => {
   if (facts.roles.kind === 'unknown') return 'the role store cannot be read';
   if (clusterPause(facts.roles, facts.at) !== undefined) return 'the cluster is paused';
-  if (
-    isMoving(facts) ||
-    [facts, ...facts.peers.map(({ status }) => status)].some((one) => one?.inquiry?.begun)
-  )
-    return 'the primary is changing';
+  if (isMoving(facts)) return 'the primary is changing';
   return undefined;
 };
 

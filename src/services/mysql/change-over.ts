@@ -12,8 +12,8 @@ import type { Input } from './options.ts';
 import { awaitsLossless, isByAgents, mayWaitForTwo } from './replication/failover-option.ts';
 import { certificateSettings, hasTlsByDefault, mayBePinned, tlsModeOf } from './tls/mode.ts';
 
-const isLossless = ({ options: { durability, fencing } }: Input, record: RoleRecord | undefined): boolean =>
-  wantedDurability({ option: durability, fencing }, record) === 'lossless';
+const isLossless = ({ options: { durability } }: Input, record: RoleRecord | undefined): boolean =>
+  wantedDurability(durability, record) === 'lossless';
 
 /** MySQL loads the plugins of semi-synchronous replication only at its start. An option that asks for them restarts it anyway. */
 export const lacksPlugins = (input: Input, record: RoleRecord | undefined, server: ServerState): boolean =>

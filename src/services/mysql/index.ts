@@ -63,7 +63,6 @@ import { holdStages } from './replication/desired/hold.ts';
 import { publishServerInSync, serverInSyncStages } from './replication/desired/in-sync.ts';
 import { logSizeStages } from './replication/desired/log-size.ts';
 import { promotion } from './replication/desired/role-input.ts';
-import { takeoverStages } from './replication/desired/takeover.ts';
 import { unblockStages } from './replication/desired/unblock.ts';
 import { serverDisk } from './replication/disk.ts';
 import { drill } from './replication/drill.ts';
@@ -91,8 +90,7 @@ import { publishUpgrade } from './upgrade/state.ts';
  * that it received, and whether it can give copies.
  */
 export const publish = (observed: Observed): Published => {
-  const { dialect, server } = observed;
-  const blockers = observed.blockers?.closing ? undefined : observed.blockers;
+  const { dialect, server, blockers } = observed;
   const marker = markerOf(observed);
   const always = {
     ...serverReport.write({
@@ -185,7 +183,6 @@ const serverProfile: Profile<MysqlOptions, Observed> = {
       ...rollbackStages(input, facts, observed),
       ...(changesVoters(input, facts) ? coordinatorStages(input, facts) : []),
       ...unblockStages(input, observed),
-      ...takeoverStages(input, observed),
       ...holdStages(input, facts, observed),
       ...contentStages(input, facts, observed),
       ...sourceStages(input, facts, observed),

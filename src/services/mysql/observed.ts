@@ -268,8 +268,6 @@ export interface Blockers extends Blocking {
   readonly behind?: true;
   /** The successor has not nearly caught up. */
   readonly catchesUp?: true;
-  /** The primary has yet to close its clients' sessions, and does not answer until then. */
-  readonly closing?: true;
 }
 
 /** What is known of the commits that the server answered without a replica, in its last start as the primary. */

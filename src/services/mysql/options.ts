@@ -14,6 +14,7 @@ import { packageList } from '../common/packages.ts';
 import { waiveOption } from '../common/premises/option.ts';
 import { backlogProblems, maxBacklogOption } from '../common/replication/backlog-option.ts';
 import { diskFailoverOption } from '../common/replication/disk-option.ts';
+import { fencingOption } from '../common/replication/fencing-option.ts';
 import { followUpFields, namedTwice } from '../common/replication/follow-up-options.ts';
 import { windowOption } from '../common/replication/maintenance-option.ts';
 import { statisticsOption } from '../common/statistics.ts';
@@ -91,11 +92,12 @@ export const optionsSchema = z.strictObject({
       `with failover: orchestrator, who acts first when a lossless primary crashes or its host is lost; absent: the agents (${docPage('mysql/failover')})`,
     ),
   switchover: z
-    .enum(['agents', 'orchestrator'])
+    .literal(
+      'agents',
+      'the agents perform every switchover, because a takeover by Orchestrator can stop the writes for minutes: remove this option',
+    )
     .optional()
-    .describe(
-      `with failover: orchestrator, who performs agent switchover; absent: the agents (${docPage('mysql/failover')})`,
-    ),
+    .describe('who performs agent switchover; it has no other value'),
   crash_failover: z
     .boolean()
     .optional()
@@ -114,12 +116,7 @@ export const optionsSchema = z.strictObject({
     .boolean()
     .default(false)
     .describe('MariaDB: remote accounts may keep READ_ONLY ADMIN, and so write on a replica'),
-  fencing: z
-    .enum(['strict', 'fast'])
-    .default('strict')
-    .describe(
-      `must match fencing in the options of orchestrator (the fast-fencing rule in ${docPage('internals/protocol')})`,
-    ),
+  fencing: fencingOption,
   adopt: z
     .boolean()
     .default(false)
@@ -202,34 +199,19 @@ const problemOf = (key: string, value: z.output<typeof setting>, memoryBytes: nu
   return misreadProblem(variable, value, isLoose) ?? sizeProblem(variable, value, memoryBytes);
 };
 
-/** With fast fencing Orchestrator makes a successor writable before the replicas' received GTIDs are compared. */
-const durabilityProblems = ({ durability, fencing }: MysqlOptions): readonly string[] =>
-  durability === 'lossless' && fencing === 'fast'
-    ? ['durability: lossless needs fencing: strict; set that, or durability: semi-sync']
-    : [];
-
 export const hasOrchestrator = ({ services }: AgentConfig): boolean =>
   Object.values(services).some(({ profile }) => profile === 'orchestrator');
 
-const failoverProblems = ({ options, config }: Input): readonly string[] => {
-  if (options.failover !== 'agents') return [];
-  return [
-    ...(hasOrchestrator(config)
-      ? ['failover: agents is for a cluster without Orchestrator; remove that service, or this option']
-      : []),
-    ...(options.fencing === 'fast' ? ['failover: agents needs fencing: strict; remove fencing: fast'] : []),
-  ];
-};
-
-/** For an option that chooses between the agents and Orchestrator. */
-const choiceProblems = (key: 'switchover' | 'failover_first', options: MysqlOptions): readonly string[] => {
-  const { failover, fencing } = options;
-  if (options[key] === 'orchestrator' && failover === 'agents')
-    return [`${key}: orchestrator needs that service; remove this option, or failover: agents`];
-  const obstacle =
-    fencing === 'fast' ? 'fencing: fast' : failover === 'orchestrator-only' && `failover: ${failover}`;
-  return options[key] === 'agents' && obstacle
-    ? [`${key}: agents needs agents that elect; remove this option, or ${obstacle}`]
+const failoverProblems = ({
+  options: { failover, failover_first: first },
+  config,
+}: Input): readonly string[] => {
+  if (failover === 'agents' && hasOrchestrator(config))
+    return ['failover: agents is for a cluster without Orchestrator; remove that service, or this option'];
+  if (failover === 'agents' && first === 'orchestrator')
+    return ['failover_first: orchestrator needs that service; remove this option, or failover: agents'];
+  return failover === 'orchestrator-only' && first === 'agents'
+    ? ['failover_first: agents needs agents that elect; remove this option, or failover: orchestrator-only']
     : [];
 };
 
@@ -244,11 +226,8 @@ const adoptionProblems = ({ adopt }: MysqlOptions, { cluster }: AgentConfig): re
 /** Reports settings that the agent manages itself, and values that the server cannot read or has no memory for. */
 export const problemsOf = ({ service, options, config }: Input): readonly string[] => [
   ...failoverProblems({ service, options, config }),
-  ...choiceProblems('switchover', options),
-  ...choiceProblems('failover_first', options),
   ...adoptionProblems(options, config),
   ...namedTwice(options.actions),
-  ...durabilityProblems(options),
   ...tlsProblems(options),
   ...sourceProblems(options),
   ...backupProblems(options),

@@ -48,15 +48,9 @@ const reserved: ReadonlyMap<string, string> = new Map([
   ['RecoverIntermediateMasterClusterFilters', 'use recover.intermediate_masters'],
   ['ProcessesShellCommand', 'the hooks are written for bash'],
   ['DelayMasterPromotionIfSQLThreadNotUpToDate', 'with it no replica is promoted after a master died'],
-]);
-
-const strictOnly: ReadonlyMap<string, string> = new Map([
-  ['ApplyMySQLPromotionAfterMasterFailover', 'with fencing: strict the agents make the successor writable'],
-  ['RecoverNonWriteableMaster', 'with fencing: strict a read-only master was fenced on purpose'],
-  [
-    'MasterFailoverDetachReplicaMasterHost',
-    'with fencing: strict the successor still applies what it received',
-  ],
+  ['ApplyMySQLPromotionAfterMasterFailover', 'the agents make the successor writable'],
+  ['RecoverNonWriteableMaster', 'a read-only master was fenced on purpose'],
+  ['MasterFailoverDetachReplicaMasterHost', 'the successor still applies what it received'],
 ]);
 
 const hook = (phase: string): string => `/usr/bin/agent failover-hook --phase ${phase}`;
@@ -109,7 +103,7 @@ const problemOf = (
     const hint = didYouMean(key, [...settingsTable.keys()]);
     return `settings.${key}: Orchestrator has no such key that may be set here${hint}`;
   }
-  const why = reserved.get(key) ?? (options.fencing === 'strict' ? strictOnly.get(key) : undefined);
+  const why = reserved.get(key);
   if (why !== undefined) return `settings.${key}: ${managedByAgent}: ${why}`;
   if (hookKeys.has(key)) return portedHook(key, value, options, servers);
   if (fitsType(setting.type, value)) return undefined;
@@ -225,15 +219,6 @@ const ignoring = ({ options, ignored = [], only }: SettingsInput): JsonObject =>
   ].flat(),
 });
 
-const promotion = (fencing: OrchestratorOptions['fencing']): JsonObject =>
-  fencing === 'fast'
-    ? {}
-    : {
-        ApplyMySQLPromotionAfterMasterFailover: false,
-        RecoverNonWriteableMaster: false,
-        MasterFailoverDetachReplicaMasterHost: false,
-      };
-
 /**
  * The whole file, with sorted keys. It never holds a secret: those are in `paths.credentials` and `paths.private`.
  * `ReplicationCredentialsQuery` is only in the latter, which Orchestrator reads after this file.
@@ -246,7 +231,9 @@ export const renderSettings = (input: SettingsInput): JsonObject => {
     ...input.options.settings,
     ...managed(input),
     ...ignoring(input),
-    ...promotion(input.options.fencing),
+    ApplyMySQLPromotionAfterMasterFailover: false,
+    RecoverNonWriteableMaster: false,
+    MasterFailoverDetachReplicaMasterHost: false,
   };
   return Object.fromEntries(Object.entries(all).toSorted(([a], [b]) => (a < b ? -1 : 1)));
 };

@@ -95,7 +95,7 @@ const renderFiles = (
     tls,
     ...discovery,
   });
-  const because = `raft of ${entry.members.length} as voters/${entry.number} says, fencing ${options.fencing}`;
+  const because = `raft of ${entry.members.length} as voters/${entry.number} says`;
   const settingsFile: FileWant = {
     kind: 'file',
     path: paths.config,

@@ -7,10 +7,9 @@ import type { Input } from './options.ts';
 import { isNamedBy, unrecoveredBy } from './orders.ts';
 
 export const drill = ({ options }: Input, _facts: Facts, { instances }: Observed): DrillSettings => {
-  const { graceful, failover } = options.hooks.veto;
   const known = instances.kind === 'known' ? instances.value : [];
   return {
-    vetoes: [...(graceful ? ['pre-graceful'] : []), ...(failover ? ['pre'] : [])],
+    vetoes: options.hooks.veto.failover ? ['pre'] : [],
     barred: known
       .filter(
         ({ PromotionRule, Key }) =>

@@ -18,7 +18,6 @@ import { isDown, type Observed, observe } from './observe.ts';
 import { type OrchestratorOptions, optionsSchema } from './options.ts';
 import { ownOrphans } from './orphans.ts';
 import { paths } from './paths.ts';
-import { takeover } from './takeover.ts';
 import { unblock } from './unblock.ts';
 import { contradictions, patternProblems } from './validate.ts';
 
@@ -83,5 +82,5 @@ export const orchestratorProfile: Profile<OrchestratorOptions, Observed> = {
     package: ({ options }) => packageWant(options),
   },
   leader: { findCoordinator: coordination },
-  arbiter: { viewCluster: arbiter, isDown, switchOver: takeover, unblock, drillSettings: drill },
+  arbiter: { viewCluster: arbiter, isDown, unblock, drillSettings: drill },
 };

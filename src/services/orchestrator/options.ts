@@ -4,6 +4,7 @@ import * as z from 'zod';
 import { scalarIn } from '../../config/spelling.ts';
 import type { ProfileInput } from '../../engine/profile/profile.ts';
 import { port } from '../common/options.ts';
+import { fencingOption } from '../common/replication/fencing-option.ts';
 import { fitsType, settingsTable } from './settings-table.ts';
 
 const veto = z
@@ -11,7 +12,7 @@ const veto = z
     graceful: z
       .boolean()
       .default(false)
-      .describe('whether the agent vetoes a planned takeover while the cluster is paused'),
+      .describe('whether the agent vetoes a switchover or takeover while the cluster is paused'),
     failover: z
       .boolean()
       .default(false)
@@ -26,12 +27,7 @@ export const optionsSchema = z.strictObject({
     .min(1)
     .default(['percona-orchestrator', 'orchestrator'])
     .describe("package names; the first one that this host's repositories have is installed"),
-  fencing: z
-    .enum(['strict', 'fast'])
-    .default('strict')
-    .describe(
-      'who makes the successor writable. strict: the agents, after the old primary is fenced; fast: Orchestrator, so two servers can be writable for a while',
-    ),
+  fencing: fencingOption,
   hooks: z
     .strictObject({ veto })
     .prefault({})

@@ -50,24 +50,12 @@ export const patternProblems = ({ recover, settings }: OrchestratorOptions): rea
   ),
 ];
 
-/**
- * The options that must be equal, by their names in the Orchestrator and MySQL services. With `fast` only for MySQL, a successor
- * would become writable without waiting for the old primary's lease. With `fast` only for Orchestrator, the successor's agent
- * would fence the server that Orchestrator made writable.
- */
-const common = [
-  ['fencing', 'fencing'],
-  ['mysql_port', 'port'],
-] as const;
-
 export const contradictions = ({ options, config }: Input): readonly string[] =>
   Object.entries(config.services).flatMap(([name, { profile, options: written }]) => {
-    const servers = profile === 'mysql' ? serverOptions.safeParse(written).data : undefined;
-    return common.flatMap(([here, there]) =>
-      servers === undefined || servers[there] === options[here]
-        ? []
-        : [
-            `${here}: is ${options[here]}, but services.${name}.options.${there} is ${servers[there]}: write the same in both places`,
-          ],
-    );
+    const port = profile === 'mysql' ? serverOptions.safeParse(written).data?.port : undefined;
+    return port === undefined || port === options.mysql_port
+      ? []
+      : [
+          `mysql_port: is ${options.mysql_port}, but services.${name}.options.port is ${port}: write the same in both places`,
+        ];
   });

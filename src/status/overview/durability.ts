@@ -2,7 +2,6 @@
 
 import { type Acknowledgers, acknowledgersOf, countWitnesses } from '../../failover/drill/acknowledgers.ts';
 import type { DurabilityReport } from '../../failover/lossless/report.ts';
-import type { DrillSettings } from '../../model/drill.ts';
 import type { OverviewDurability } from '../../model/overview.ts';
 import { runCycle } from '../../model/remedies.ts';
 import { type Cause, type Finding, on } from './causes.ts';
@@ -30,9 +29,6 @@ const writablePrimaryReport = ({
   publishedByHost(primary.host, service).readOnly === false && primary.host.status?.acknowledged === top.epoch
     ? reportOf(primary.host, service)
     : undefined;
-
-const overlap = ({ fencing }: DrillSettings): readonly string[] =>
-  fencing === 'fast' ? ['two servers could take writes for some seconds (fencing: fast)'] : [];
 
 const tooFew = ({ count }: Acknowledgers, acks: number, verb: string): string =>
   count === 0 ? `no replica ${verb}` : `they need ${acks} replicas, and only ${count} ${verb}`;
@@ -107,7 +103,7 @@ const evaluateLossless = (input: DurabilityInput, acks: number): DurabilityEvalu
   };
   const quiet = {
     summary: { ...summary, commitsWait: false },
-    losses: overlap(input.settings),
+    losses: [],
     problems: [],
   };
   if (!primary.serves) {
@@ -165,7 +161,7 @@ const evaluateLossy = (input: DurabilityInput): DurabilityEvaluation => {
   };
   return {
     summary,
-    losses: [loss, ...overlap(input.settings)],
+    losses: [loss],
     problems: hasFallen && primary.serves ? [problem] : [],
   };
 };

@@ -324,7 +324,7 @@ describe('the package', () => {
     await host.run(['test', '-d', '/var/lib/mysql/kept']);
   }, 300_000);
 
-  it('replaces a release before 0.5.0 only when its agent is stopped', async () => {
+  it('replaces a release before 0.5.0 only when its agent is stopped, and no option is gone', async () => {
     const install = (file: string) =>
       host.exec(['dpkg', '--force-unsafe-io', '-i', file], { timeoutMs: 300_000 });
     await host.writeFile('/etc/hostkeel/agent.yaml', yamlOfThree(host.address));
@@ -338,6 +338,15 @@ describe('the package', () => {
     expect(await host.run(['ls', '/usr/lib/hostkeel'])).toContain('.cache');
     expect(await mainPid()).toBe(before);
     await host.run(['systemctl', 'stop', 'hostkeel.service']);
+    for (const option of ['fencing: fast', 'switchover: orchestrator']) {
+      await host.writeFile(
+        '/etc/hostkeel/conf.d/gone.yaml',
+        `services: { mysql: { options: { ${option} } } }`,
+      );
+      expect((await install('/root/hostkeel.deb')).stderr).toContain(`its configuration has "${option}"`);
+      expect(await host.run(['agent', 'version'])).toContain('hostkeel 0.4.0 ');
+    }
+    await host.run(['rm', '/etc/hostkeel/conf.d/gone.yaml']);
     expect((await install('/root/hostkeel.deb')).code).toBe(0);
     await expect.poll(() => state(), { timeout: 60_000 }).toMatch(/^activ/);
   }, 300_000);

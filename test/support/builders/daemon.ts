@@ -39,7 +39,6 @@ export const boundService = (name: string, over: Partial<BoundService> = {}): Bo
   drains: false,
   isDrained: () => true,
   recovers: () => undefined,
-  switchOver: () => undefined,
   unblock: () => undefined,
   serverToGuard: () => undefined,
   isWritable: async () => undefined,

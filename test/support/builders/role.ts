@@ -54,7 +54,6 @@ export const roleInput = ({ self = 'i-1', local = {}, record = {}, facts = {}, i
     bootstrapTimeoutMs: 900_000,
     gtid: words,
     roleStore: 'ssm',
-    fencing: 'strict',
     ...input,
   } satisfies RoleInput;
 };

@@ -49,8 +49,16 @@ export interface SwitchoverCase {
   readonly errant?: FindErrant;
 }
 
+/** The part of an agent with `failover: orchestrator-only`, unless a case names another. */
+const partOf = (more: JsonObject): JsonObject =>
+  'elects' in more ? {} : { elects: 'backstop', castsNoVote: true, switchesOver: true };
+
 const statusOf = (id: string, { status = {}, server: more = {} }: Told): PeerStatus =>
-  by.peerStatus(id, { ...acked, ...status }, { ...(id === 'i-1' ? writing : following), ...more });
+  by.peerStatus(
+    id,
+    { ...acked, ballot: {}, ...status },
+    { ...(id === 'i-1' ? writing : following), ...partOf(more), ...more },
+  );
 
 export const switchoverInput = (given: SwitchoverCase = {}): SwitchoverInput => {
   const { told = {}, recoveries = [], target, self = 'i-3' } = given;

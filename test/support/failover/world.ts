@@ -112,7 +112,6 @@ export class World {
       bootstrapTimeoutMs: 900_000,
       gtid: words,
       roleStore: 'dynamodb',
-      fencing: 'strict',
     };
   }
 

@@ -18,7 +18,6 @@ import {
   raftStatusSchema,
   recoveriesSchema,
 } from '../../../src/services/orchestrator/api.ts';
-import { parseTakeoverAnswer } from '../../../src/services/orchestrator/takeover-answer.ts';
 import { overviewIn } from '../overview/states.ts';
 import { answerOf } from '../recordings/read.ts';
 import type { Target, Targets } from './target.ts';
@@ -42,9 +41,6 @@ const apiTarget = (
 
 const uuid = '3e11fa47-71ca-11e1-9e33-c80aa9429562';
 const sum = createHash('sha256').update('abc').digest('hex');
-const takeover = { to: { instance: 'i-2', address: '10.0.0.2' } } as Parameters<
-  typeof parseTakeoverAnswer
->[2];
 
 export const serviceTargets: Targets = {
   'mysql: GTID set': {
@@ -64,10 +60,6 @@ export const serviceTargets: Targets = {
   'orchestrator: servers': apiTarget(instancesSchema, 'all-instances'),
   'orchestrator: recoveries': apiTarget(recoveriesSchema, 'audit-recovery'),
   'orchestrator: health': apiTarget(nodeSchema, 'health', Object(recorded('health'))),
-  'orchestrator: takeover': {
-    samples: [{ Code: 'ERROR', Message: 'no replica promoted' }],
-    read: (input) => parseTakeoverAnswer(500, String(input), takeover).kind === 'failed',
-  },
   'checks: JSON answer': {
     samples: [{ parts: [{ state: 'up' }] }],
     read: (input) => valueAtPath(parseJson(String(input)), parseJsonPath('parts[0].state') ?? []) === 'up',

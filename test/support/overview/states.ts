@@ -354,7 +354,6 @@ export const states = {
     },
   },
   async: { durability: 'async' },
-  'async-fast': { durability: 'async', settings: { fencing: 'fast' } },
   'async-stopped-on-all': { durability: 'async', hosts: { 'i-2': stopped, 'i-3': stopped } },
   'semi-sync': { durability: 'semi-sync' },
   'semi-sync-fallen-back': {

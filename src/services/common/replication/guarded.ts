@@ -4,7 +4,7 @@
  */
 
 import { highestClaim, sameHolder } from '../../../cluster/record/epochs.ts';
-import type { ActivationNote, RoleInput } from '../../../failover/role/types.ts';
+import type { ActivationNote } from '../../../failover/role/types.ts';
 import { takeoverGraceMs } from '../../../failover/role/types.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { Fenceable, Guarded, GuardedView } from '../../../model/lease.ts';
@@ -69,7 +69,7 @@ const currentActivation = (
 
 /** The recorded primary is guarded even while read-only, because any administrator can make it writable. */
 export const guardedOf = (
-  { service, fencing }: Pick<RoleInput, 'service' | 'fencing'>,
+  service: string,
   facts: Facts,
   observed: ServerView,
   opened: number | undefined,
@@ -86,8 +86,7 @@ export const guardedOf = (
   const recorded = recordedEpoch(facts, observed);
   const epoch = Math.max(opening?.epoch ?? 0, recorded ?? 0);
   const mayOpen = open === true || opening?.phase === 'opening' || (recorded ?? 0) > 0;
-  // With fast fencing, a server that the arbiter made writable has no time limit.
-  const isUnclaimed = epoch === 0 && recorded === 0 && fencing === 'strict';
+  const isUnclaimed = epoch === 0 && recorded === 0;
   if (open === undefined || !mayOpen || (epoch === 0 && !isUnclaimed)) return unguarded;
   const note = (phase: ActivationNote['phase']) => value({ epoch, start, phase });
   return {

@@ -25,7 +25,7 @@ const inSyncOf = (facts: Facts, service: string): InSyncReport => {
 
 type OfDriver = Pick<
   RoleInput,
-  'incarnation' | 'self' | 'local' | 'opening' | 'release' | 'gtid' | 'fencing' | 'durability'
+  'incarnation' | 'self' | 'local' | 'opening' | 'release' | 'gtid' | 'durability'
 >;
 
 export const roleInputOf = (input: ProfileInput<unknown>, facts: Facts, own: OfDriver): RoleInput => ({

@@ -29,11 +29,10 @@ const forecaster: Forecaster<MysqlOptions> = {
   },
 };
 
-/** Whether a switchover from this host is being planned. Its later inquiries have clients waiting. */
+/** Whether a switchover from this host is being planned. */
 const isPlanned = ({ inquiry, peers, identity }: BaseFacts): boolean =>
   [inquiry, ...peers.map(({ status }) => status?.inquiry)].some(
-    (one) =>
-      one !== undefined && one.from === lastKnown(identity)?.value.instance && !one.begun && !one.closes,
+    (one) => one !== undefined && one.from === lastKnown(identity)?.value.instance,
   );
 
 interface Seen {

@@ -5,13 +5,11 @@
 
 import { highestClaim } from '../../../cluster/record/epochs.ts';
 import type { BaseFacts, ServicePorts } from '../../../engine/profile/profile.ts';
-import { sessionsNote } from '../../../failover/switchover/sessions.ts';
 import { type Ask, askerOf, type Row } from '../../../host/sql/port.ts';
 import type { CallContext } from '../../../model/call.ts';
 import { withTransactions } from '../../../model/open-transactions.ts';
 import { processlist } from '../../../model/processlist.ts';
 import { lastKnown } from '../../../model/reading.ts';
-import { pauseInForce } from '../../../model/state.ts';
 import { caughtUpSeconds, stallSeconds } from '../../../model/switchover.ts';
 import { quoteName } from '../contents/names.ts';
 import { number, text } from '../dialect/rows.ts';
@@ -150,25 +148,6 @@ const applierBlockers = async (ask: Ask, { dialect }: Server): Promise<Blocking>
   return locks.found.length > 0 ? locks : holdersOfRows(open);
 };
 
-/** The agent's own attempts, which are root's, have a time limit. */
-const readOnlySetters = `SELECT id, time AS seconds ${clients} AND user <> 'root' AND info REGEXP '^set global (super_)?read_only'`;
-const setterPolls = 10;
-
-/** Orchestrator sets read_only without a time limit, and while that waits for a lock, all writes wait behind it. */
-const stalledSetters = async (ask: Ask): Promise<Found> => {
-  for (let poll = 0; ; poll += 1) {
-    const rows =
-      (await ask(poll === 0 ? [readOnlySetters] : ['DO SLEEP(0.1)', readOnlySetters])).at(-1) ?? [];
-    if (rows.length === 0) return nothing;
-    // On a starved host the polls may outlast the reading. MySQL counts from the whole second, so 1 may be a moment.
-    if (poll === setterPolls || rows.some((row) => number(row, 'seconds') >= 2))
-      return {
-        found: ['Orchestrator has waited a second to set read_only'],
-        connections: rows.map((row) => number(row, 'id')),
-      };
-  }
-};
-
 /**
  * The clients that block the applier. Undefined while the server receives from the recorded primary: a reader's lock then
  * costs only lag.
@@ -191,23 +170,17 @@ export const observeApplierBlockers = async (
 
 /** What would block a switchover. Undefined if nobody asks this host, or the server does not say. */
 export const observeBlockers = async (
-  { inquiry: own, peers, identity, state, at }: BaseFacts,
+  { inquiry: own, peers, identity }: BaseFacts,
   ports: Pick<ServicePorts, 'sql'>,
   server: Server,
   ctx: CallContext,
 ): Promise<Blockers | undefined> => {
   const self = lastKnown(identity)?.value.instance;
   const inquiry = [own, ...peers.map(({ status }) => status?.inquiry)].find(
-    (one) => one !== undefined && (one.from === self || (one.to === self && one.begun !== true)),
+    (one) => one !== undefined && (one.from === self || one.to === self),
   );
   if (inquiry === undefined) return undefined;
-  if (inquiry.closes) {
-    // A paused agent closes no session, and must not keep the routers waiting for its answer.
-    const mayClose = inquiry.from === self && pauseInForce(state.pause, at) === undefined;
-    const closing = mayClose && sessionsNote().read(state).id !== inquiry.id;
-    return { inquiry, ...nothing, ...(closing && { closing }) };
-  }
-  const find = inquiry.begun ? stalledSetters : inquiry.from === self ? primaryBlockers : successorBlockers;
+  const find = inquiry.from === self ? primaryBlockers : successorBlockers;
   return find(askerOf(ports.sql, server.socket, ctx), server).then(
     (found) => ({ inquiry, ...found }),
     () => undefined,

@@ -14,7 +14,6 @@ const clientOf = (dialect: DialectName, { socket }: MysqlOptions): string =>
   `${dialect} -S ${/^[\w/.-]+$/.test(socket) ? socket : `'${socket.replaceAll("'", "'\\''")}'`} -e`;
 
 export const drill = (input: Input, { roles }: Facts, { dialect }: Observed): DrillSettings => ({
-  fencing: input.options.fencing,
   ...(input.options.durability && { durability: input.options.durability }),
   ...(isByAgents(input, lastKnown(roles)?.value) ? { byAgents: true } : {}),
   client: clientOf(dialect, input.options),

@@ -60,8 +60,8 @@ export const originOfData = ({ origin, accounts }: ServerState, marker: Marker):
     ? undefined
     : { defaults: formedNow.database, adopted: marker.adopted && marker.restored === undefined });
 
-export const wantedOf = ({ durability, fencing }: MysqlOptions, { roles }: BaseFacts): Durability =>
-  wantedDurability({ option: durability, fencing }, lastKnown(roles)?.value);
+export const wantedOf = ({ durability }: MysqlOptions, { roles }: BaseFacts): Durability =>
+  wantedDurability(durability, lastKnown(roles)?.value);
 
 /** A commit that waits this long has no replica, s. A short statement's commit takes milliseconds. */
 const stalledSeconds = 3;

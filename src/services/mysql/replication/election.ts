@@ -39,10 +39,13 @@ export const publishElection = (input: Input, facts: Facts, observed: Observed):
   const elects = electsOf(input, lastKnown(facts.roles)?.value);
   if (elects === undefined) return {};
   const { server, unit } = observed;
+  const castsNoVote = elects === 'backstop' && input.options.failover === 'orchestrator-only';
   const part = {
     elects,
-    switchesOver: (elects === 'backstop' && input.options.switchover !== 'orchestrator') || undefined,
-    goesFirst: (elects === 'backstop' && input.options.failover_first !== 'orchestrator') || undefined,
+    castsNoVote: castsNoVote || undefined,
+    switchesOver: elects === 'backstop' || undefined,
+    goesFirst:
+      (elects === 'backstop' && !castsNoVote && input.options.failover_first !== 'orchestrator') || undefined,
   };
   if (server.kind === 'unknown') {
     const isDown = unit.kind === 'known' && !['active', 'reloading'].includes(unit.value.active);

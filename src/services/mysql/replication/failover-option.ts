@@ -16,7 +16,6 @@ type Input = Pick<ProfileInput<MysqlOptions>, 'options' | 'config'>;
 export const isLeftToAgents = ({ options, config }: Input): boolean =>
   options.failover === undefined &&
   options.source === undefined &&
-  options.fencing === 'strict' &&
   config.cluster.expected !== 1 &&
   !hasOrchestrator(config);
 
@@ -33,16 +32,10 @@ export const isByAgents = (input: Input, record: RoleRecord | undefined): boolea
 export const changesVoters = (input: Input, facts: Pick<Facts, 'roles' | 'peers'>): boolean =>
   isByAgents(input, lastKnown(facts.roles)?.value) || (isLeftToAgents(input) && areAllUpgraded(facts));
 
-/**
- * When the agents elect a primary; undefined if never. With fast fencing, Orchestrator promotes successors that an election
- * would not know of.
- */
+/** When the agents move the primary; undefined if never. */
 export const electsOf = (input: Input, record: RoleRecord | undefined): Elects | undefined => {
   if (isByAgents(input, record)) return 'first';
-  const { failover, fencing } = input.options;
-  return failover !== 'orchestrator-only' && fencing === 'strict' && hasOrchestrator(input.config)
-    ? 'backstop'
-    : undefined;
+  return hasOrchestrator(input.config) ? 'backstop' : undefined;
 };
 
 /** Orchestrator's takeover leaves the old primary one replica. A commit that waited for two would keep it from becoming read-only. */
@@ -52,11 +45,10 @@ export const mayWaitForTwo = (input: Input, record: RoleRecord | undefined): boo
 /** Commits are to become lossless, now or by a change-over, and are not yet. No default may cause a failover that would lose some. */
 export const isBeforeLossless = ({ options }: Input, record: RoleRecord | undefined): boolean => {
   const active = record && lastActivated(record);
-  const choice = { option: options.durability, fencing: options.fencing };
   return (
     active !== undefined &&
     active.lossless === undefined &&
-    wantedDurability(choice, record, true) === 'lossless'
+    wantedDurability(options.durability, record, true) === 'lossless'
   );
 };
 

@@ -21,7 +21,7 @@ const view = (
   const { unit, closing } = dialectOf(service, facts, observed);
   const server = lastKnown(observed.server)?.value;
   const probe = server?.standby ? undefined : writeProbe(options);
-  return guardedOf({ service, fencing: options.fencing }, facts, serverViewOf(observed), opened, {
+  return guardedOf(service, facts, serverViewOf(observed), opened, {
     unit,
     socket: options.socket,
     closing,

@@ -9,17 +9,9 @@ export type SourceOptions = z.output<typeof sourceSchema>;
 interface Options {
   readonly source?: SourceOptions | undefined;
   readonly durability?: string | undefined;
-  readonly fencing: string;
 }
 
-export const sourceProblems = ({ source, durability, fencing }: Options): readonly string[] =>
-  source === undefined
-    ? []
-    : [
-        ...(durability === 'semi-sync'
-          ? [
-              "durability: with semi-sync, a server would acknowledge the source's commits: use lossless or async",
-            ]
-          : []),
-        ...(fencing === 'fast' ? ['fencing: source needs fencing: strict; remove fencing: fast'] : []),
-      ];
+export const sourceProblems = ({ source, durability }: Options): readonly string[] =>
+  source !== undefined && durability === 'semi-sync'
+    ? ["durability: with semi-sync, a server would acknowledge the source's commits: use lossless or async"]
+    : [];

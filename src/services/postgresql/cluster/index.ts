@@ -69,7 +69,7 @@ const primary: PrimaryOperations<PostgresqlOptions, Observed> = {
       serverOf(observed)?.isMember === false || memberOf(observed)?.phase === 'single'
         ? undefined
         : guardedOf(
-            { service: input.service, fencing: 'strict' },
+            input.service,
             facts,
             viewOf(observed),
             // The poll takes a standby's primary for writable, and no fence would end that.
@@ -85,7 +85,6 @@ const primary: PrimaryOperations<PostgresqlOptions, Observed> = {
   assessRebuild,
   errantFinder: () => (_, own, primarys) => divergence(own, primarys),
   drillSettings: (input) => ({
-    fencing: 'strict',
     byAgents: true,
     ...(input.options.durability && { durability: input.options.durability }),
     client: 'agent sql -e',

@@ -113,7 +113,7 @@ const reportOf = (seen: Omit<Present, 'role'>) => {
     server.readOnly;
   const self = lastKnown(facts.identity)?.value.instance;
   const fenced = server.readOnly ? lastHeld(facts, member.server) : undefined;
-  const wanted = wantedDurability({ option: input.options.durability, fencing: 'strict' }, record);
+  const wanted = wantedDurability(input.options.durability, record);
   const waits =
     server.leads === undefined ? server.standbyNames !== '' && server.commitsWait : wanted === 'lossless';
   const report: DurabilityReport = {
@@ -190,7 +190,6 @@ export const presentOf = (input: Input, facts: Facts, observed: Observed): Prese
     },
     ...(opening && { opening }),
     gtid: positions,
-    fencing: 'strict',
     durability: {
       option: options.durability,
       report,
@@ -338,8 +337,7 @@ export const publishMember = (input: Input, observed: Observed, facts: Facts): P
       lastKnown(facts.roles)?.value,
       (record) => ({
         acknowledgements:
-          wantedDurability({ option: input.options.durability, fencing: 'strict' }, record) === 'lossless' &&
-          waitsForTwo(record),
+          wantedDurability(input.options.durability, record) === 'lossless' && waitsForTwo(record),
       }),
       input.options.maintenance_window,
       facts.at.wall,

@@ -5,23 +5,12 @@ import type { ExecResult, Host } from '../../../../lab/bed/index.ts';
 import { type Load, type Seen, startLoad } from '../../../../lab/client/load.ts';
 import { castOf, endMoved, onceAllowed, switchover } from '../../../../lab/client/moved.ts';
 import { idOf } from '../../../../lab/cluster/cluster.ts';
-import { holdTable, slowCommits } from '../../../../lab/cluster/held.ts';
+import { holdTable } from '../../../../lab/cluster/held.ts';
 import { agent, sql, until } from '../../../../lab/cluster/look.ts';
 import { topEpoch } from '../../../../lab/cluster/record.ts';
 import { cluster } from '../../../../lab/cluster/shared.ts';
-import {
-  orchestratorApi,
-  primaryHostOf,
-  untilLeads,
-  untilStreamed,
-} from '../../../../lab/cluster/standing.ts';
+import { primaryHostOf, untilStreamed } from '../../../../lab/cluster/standing.ts';
 import { shutDownPrimary } from '../../../support/failover/announced.ts';
-
-/** A follower's host differs most, and each takes most of a minute: all of them only where a real Orchestrator is tried. */
-const askedOn =
-  process.env['ORCHESTRATOR_BIN'] === undefined
-    ? (['third'] as const)
-    : (['third', 'target', 'writer'] as const);
 
 /** What it would do, as soon as that is this. */
 const untilPlanned = async (on: Host, args: readonly string[], code: number, what: RegExp): Promise<void> => {
@@ -41,24 +30,10 @@ const end = (what: string, load: Load): Promise<Seen> => endMoved(cluster, what,
 const everywhere = async (argv: readonly string[]): Promise<void> =>
   void (await Promise.all(cluster.hosts.map((host) => host.run(argv))));
 
-/** Resolves when the hook on every host would stop a takeover. */
+/** Resolves when every host knows of the pause. */
 const pauseCluster = async (on: Host): Promise<void> => {
   await on.run(['agent', 'pause', '--cluster', '--for', '10m', '--reason', 'new disks']);
   await everywhere(['sh', '-c', 'until test -e /run/hostkeel/veto.json; do sleep 0.05; done']);
-};
-
-/** Orchestrator refuses a takeover by the lag that it saw at its last poll. */
-const untilSeenCaughtUp = (): Promise<void> => {
-  type Polled = readonly { readonly SecondsBehindMaster: { readonly Int64: number } }[];
-  const lags = async (): Promise<readonly number[]> => {
-    const all = await Promise.all(cluster.hosts.map((host) => orchestratorApi(host, 'all-instances')));
-    return (all.flat() as Polled).map((server) => server.SecondsBehindMaster.Int64);
-  };
-  return until(
-    'no Orchestrator sees a lag',
-    async () => (await lags()).every((lag) => lag < 5),
-    async () => String(await lags()),
-  );
 };
 
 describe('agent switchover', () => {
@@ -100,16 +75,14 @@ describe('agent switchover', () => {
     const { writer, target, third } = await castOf(cluster);
     const before = await topEpoch(cluster.aws);
     const load = await startLoad(cluster);
-    await untilSeenCaughtUp();
     await pauseCluster(writer);
     const { code, stdout, stderr } = await switchover(third, target, '--yes');
     await writer.run(['agent', 'resume', '--cluster']);
     expect({ code, stdout, stderr }).toMatchObject({
-      code: 1,
-      stdout: expect.stringContaining(`${writer.name} remains the primary of epoch ${before.epoch}`),
-      stderr: expect.stringContaining(`${writer.name} (${writer.address}) is writable again`),
+      code: 4,
+      stdout: expect.stringContaining('hooks.veto.graceful forbids it'),
     });
-    expect(stdout).toContain('root: new disks');
+    expect(stdout).toContain('new disks');
     const seen = await end('stopped by a maintenance', load);
     expect(seen.writer).toBe(writer);
     expect(seen.rows.filter(({ because = '' }) => /read.only/i.test(because))).toEqual([]);
@@ -120,7 +93,6 @@ describe('agent switchover', () => {
     const { writer, target, third } = await castOf(cluster);
     const before = await topEpoch(cluster.aws);
     const load = await startLoad(cluster);
-    await untilSeenCaughtUp();
     const locking = 'SELECT SLEEP(200) FROM proof.proof LIMIT 1 FOR UPDATE';
     const held = writer.exec(['mariadb', '-e', locking], { timeoutMs: 210_000 });
     const holder = () =>
@@ -132,7 +104,7 @@ describe('agent switchover', () => {
     expect(failed).toMatchObject({
       code: 1,
       stdout: expect.stringContaining(
-        'a lock or a running statement kept the primary from becoming read-only',
+        `a lock or a running statement kept ${writer.name} from becoming read-only`,
       ),
     });
     const seen = await end('given up at a lock', load);
@@ -141,52 +113,11 @@ describe('agent switchover', () => {
     expect(await topEpoch(cluster.aws)).toEqual(before);
   }, 240_000);
 
-  it.each(askedOn)(
-    'that Orchestrator abandons is undone at once, requested on the host of the %s: the old primary keeps its epoch',
-    async (on) => {
-      const cast = await castOf(cluster);
-      const { writer, target, third } = cast;
-      const before = await topEpoch(cluster.aws);
-      // On the others' hosts Orchestrator passes the order on, and breaks off after 5 s.
-      await untilLeads(cluster.hosts, target);
-      const load = await startLoad(cluster);
-      await untilStreamed(cluster.hosts, 'before it fails');
-      await untilSeenCaughtUp();
-      // Once it commits slowly, the target soon lags too much.
-      await untilPlanned(cast[on], ['--to', idOf(target)], 0, /move/);
-      const held = await slowCommits(target);
-      // By then the third server has rows that the target lacks.
-      await load.untilAcknowledged(Date.now() + 1_000, [writer]);
-      const asked = onceAllowed(() => switchover(cast[on], target, '--force', '--yes'));
-      // Its agent leads it back as soon as the old primary is writable again.
-      const status = () => third.run(['mariadb', '-e', 'SHOW SLAVE STATUS\\G']);
-      const turnedAway = async () => (await status()).includes('Last_IO_Error: Got fatal error 1236');
-      await until('the target turns the third server away', turnedAway, status).catch(async (error) => {
-        await held.release();
-        throw new Error(`${error}; the switchover said: ${(await asked).stdout}`);
-      });
-      const failed = await asked.finally(held.release);
-      expect(failed).toMatchObject({
-        code: 1,
-        stdout: expect.stringContaining(`${writer.name} remains the primary of epoch ${before.epoch}`),
-      });
-      const at = Date.now();
-      await load.untilAcknowledged(at, [writer]);
-      const seen = await end('given up by Orchestrator', load);
-      expect(seen.writer).toBe(writer);
-      expect(await topEpoch(cluster.aws)).toEqual(before);
-    },
-    240_000,
-  );
-
   it('succeeds despite a dead replica, which rejoins later, and despite clients that read_only does not stop', async () => {
     const { writer, target, third } = await castOf(cluster);
     await agent(third, 'pause', '--reason', 'its server is taken down');
     await third.run(['systemctl', 'stop', 'mariadb']);
-    const without = new RegExp(
-      `${third.name} .* does not answer Orchestrator: the switchover goes ahead without it`,
-    );
-    await untilPlanned(writer, ['--to', idOf(target)], 0, without);
+    await untilPlanned(writer, ['--to', idOf(target)], 0, /move/);
     const load = await startLoad(cluster, { account: 'all privileges', clients: 6 });
     const moved = await onceAllowed(() => switchover(writer, target, '--yes'));
     await agent(third, 'resume');

@@ -16,8 +16,7 @@ import { attach, type Pair } from '../../../support/mysql/semi-sync-pair.ts';
 import { awaitingAck, insert, type SemiSyncServer } from '../../../support/mysql/semi-sync-server.ts';
 import { words } from '../../../support/mysql/words.ts';
 
-/** `begun`: the primary, during a takeover. */
-type Part = 'from' | 'to' | 'begun';
+type Part = 'from' | 'to';
 
 const retrievedBy = async (server: SemiSyncServer): Promise<string> => {
   const [row] = await server.run('SHOW REPLICA STATUS');
@@ -25,9 +24,7 @@ const retrievedBy = async (server: SemiSyncServer): Promise<string> => {
 };
 
 const ask = async (server: SemiSyncServer, as: Part) => {
-  const part =
-    as === 'begun' ? ({ from: 'i-1', begun: true } as const) : ({ [as]: 'i-1', ends: true } as const);
-  const inquiry = { id: '1', from: 'i-2', to: 'i-3', ...part };
+  const inquiry = { id: '1', from: 'i-2', to: 'i-3', [as]: 'i-1', ends: true } as const;
   const ctx = { signal: new AbortController().signal, deadlineMs: 20_000 };
   const { dialect, socket } = server;
   const replication = replicating({ retrieved: await retrievedBy(server) });
@@ -187,20 +184,5 @@ export const blockersTests = (pair: Pair): void => {
     await replica.run(slow(false));
     expect(answer).toMatchObject({ found: [], connections: [], behind: true });
     await untilApplied();
-  });
-
-  it('interrupts a takeover whose read_only waits for a lock, and the writes behind it go on', async () => {
-    const { server, client: orchestrator } = await prepared();
-    expect(await foundOn(server, 'begun')).toEqual([]);
-    await server.run('CREATE TABLE IF NOT EXISTS app.aside (a INT PRIMARY KEY)');
-    const holder = await server.connect('app');
-    const writer = await server.connect('app');
-    await holder.run('LOCK TABLES app.aside WRITE');
-    const closing = orchestrator.run('set global read_only = true');
-    await server.threads(1, "info LIKE 'set global%' AND state LIKE 'Waiting for%'");
-    const writing = writer.run(insert);
-    await force(server, 'begun');
-    expect([await closing, await writing, await holder.run('UNLOCK TABLES')]).toEqual(['error', 'ok', 'ok']);
-    expect(await orchestrator.run('DO 0')).toBe('ok');
   });
 };

@@ -183,7 +183,6 @@ export const lookOf = (world: World, host: Host, how?: 'asking'): RoleInput => {
     bootstrapTimeoutMs: 900_000,
     gtid: words,
     roleStore: world.rules.roleStore,
-    fencing: 'strict',
   };
 };
 

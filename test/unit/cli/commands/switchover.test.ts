@@ -66,18 +66,17 @@ describe('agent switchover', () => {
   });
 
   it('--yes prints each step once with its time, and exits when the old primary replicates', async () => {
-    const steps = ['answered', 'claimed', 'opened', 'closed', 'follows'] as const;
+    const steps = ['claimed', 'opened', 'closed', 'follows'] as const;
     const asked = await daemon(
       begun({}),
-      begun({ steps: steps.slice(0, 2), elapsedMs: 3_400 }),
-      begun({ steps: steps.slice(0, 3), result: 'done', elapsedMs: 4_000 }),
+      begun({ steps: steps.slice(0, 1), elapsedMs: 3_400 }),
+      begun({ steps: steps.slice(0, 2), result: 'done', elapsedMs: 4_000 }),
       begun({ steps, result: 'done', elapsedMs: 12_500 }),
     );
     expect(await host.agent(['switchover', '--yes'])).toEqual({
       code: 0,
       stdout: 'i-2 is the primary\n',
-      stderr: `${planText}   3.4 s  Orchestrator says that the takeover is done
-   3.4 s  the agent of i-2 (10.0.0.2) has claimed the next epoch
+      stderr: `${planText}   3.4 s  the agent of i-2 (10.0.0.2) has claimed the next epoch
    4.0 s  i-2 (10.0.0.2) is writable: it is the primary
   12.5 s  the agent of i-1 (10.0.0.1) reports its server read-only
   12.5 s  i-1 (10.0.0.1) replicates from i-2 (10.0.0.2)
@@ -86,30 +85,19 @@ describe('agent switchover', () => {
     expect(asked).toEqual(['any go']);
   });
 
-  const failed = { kind: 'failed', because: 'Orchestrator answered 500: a hook' } as const;
-  const doubt = { kind: 'doubt', because: 'no answer' } as const;
+  const failed = { kind: 'failed', because: 'a lock', remedy: 'wait' } as const;
   it.each<[number, string, Partial<Begun>]>([
     [
       1,
-      'the switchover failed, i-1 remains the primary of epoch 1: Orchestrator answered 500: a hook',
+      'the switchover failed, i-1 remains the primary of epoch 1: a lock\n  remedy: wait',
       { answer: failed, result: 'failed', steps: ['undone'] },
     ],
     [
       1,
-      'the switchover failed, i-1 is not writable again yet; agent explain on that host shows why: Orchestrator answered 500: a hook',
+      'the switchover failed, i-1 is not writable again yet; agent explain on that host shows why: a lock\n  remedy: wait',
       { answer: failed, result: 'failed' },
     ],
-    [
-      1,
-      'the switchover failed, i-1 remains the primary of epoch 1: Orchestrator gave up\n  remedy: ask it why',
-      {
-        answer: { kind: 'failed', because: 'Orchestrator gave up', remedy: 'ask it why' },
-        result: 'failed',
-        steps: ['undone'],
-      },
-    ],
     [1, 'another host became the primary; see agent failovers', { result: 'overtaken' }],
-    [3, 'the result of the switchover is unknown: no answer; see agent failovers', { answer: doubt }],
     [75, 'the switchover continues in the background; see agent failovers', { steps: ['claimed'] }],
     [
       0,

@@ -220,15 +220,6 @@ describe('the claimant', () => {
     expect(with1(false).kind).toBe('wait');
   });
 
-  it('claims at once with fast fencing, whatever the old primary’s agent reports', () => {
-    const peers = [by.peer('i-1', {}, { readOnly: false }), by.peer('i-3')];
-    const local = { open: true, received: 'unknown' } as const;
-    const fast = (more: Partial<LocalServer>) =>
-      decideRole({ ...inputOf({ peers, local: more }), fencing: 'fast' });
-    expect(fast(local)).toMatchObject({ kind: 'create', entry: { key: 'writer/2' } });
-    expect(fast({})).toMatchObject({ kind: 'wait', for: ['i-1 (10.0.0.1)'] });
-  });
-
   it('records ended, acknowledged and orphaned recoveries as settled, so that no later claim uses them', () => {
     const other = (uid: string, more: Partial<SeenRecovery>) =>
       recovery(uid, 'i-9', undefined, { kind: 'other', ...more });

@@ -59,8 +59,7 @@ describe.each<[string, State, string]>([
   });
 });
 
-it('a switchover still needs Orchestrator, and the loss of a replica does not', () => {
-  expect(drill({ facts: silent }, { graceful: true }).outcome).toBe('unknown');
+it('the loss of a replica needs no Orchestrator', () => {
   expect(drill({ facts: silent }, { lose: 'i-3' }).outcome).toBe('one-writer');
 });
 

@@ -28,7 +28,7 @@ const input = (given: SwitchoverCase = {}, more: More = {}): DrillInput => {
       ];
     }),
   );
-  const settings = { lacks, fencing: 'strict', ...more.settings } as const;
+  const settings = { lacks, ...more.settings } as const;
   return { graceful: false, veto: '', ...switchoverInput({ ...given, told }), ...more, settings };
 };
 
@@ -83,13 +83,6 @@ describe('the loss of the primary', () => {
 
   it('waits for the lease as long as the terms of its holder ask for', () => {
     expect(drill({}).cases[0]?.fence?.waitMs).toBe(12_007);
-  });
-
-  it('has no fence wait with fast fencing', () => {
-    const found = drill({}, { settings: { fencing: 'fast' } });
-    expect(outcome(found)).toBe('one-writer');
-    expect(found.cases[0]).toMatchObject({ epoch: 2, fence: { waitMs: 0, previousClosed: 'none' } });
-    expect(kindsOf(found, 'i-2')).toEqual(['create', 'acknowledge', 'create']);
   });
 
   it('calls hooks that are understood like the recorded ones', () => {
@@ -216,23 +209,14 @@ it('the loss of a replica moves no tag and runs no action, and warns if that hos
   expect(drill({}, { lose: 'i-2', settings }).concerns).toEqual([]);
 });
 
-describe('a takeover', () => {
+describe('a switchover', () => {
   it('ends at once, because the old primary reports itself fenced', () => {
     const found = drill({ target: 'i-2' }, { graceful: true });
     expect(outcome(found)).toBe('one-writer');
     expect(found.cases[0]).toMatchObject({ epoch: 2, fence: { waitMs: 0, previousClosed: 'ack' } });
-    expect(kindsOf(found, 'i-1')).toEqual(['acknowledge', 'wait', 'follow']);
+    expect(kindsOf(found, 'i-1')).toEqual(['resign', 'wait', 'acknowledge', 'wait', 'follow']);
   });
 
-  it('does not begin while a maintenance stops it', () => {
-    const until = by.now.mono + 60_000;
-    const veto = JSON.stringify({ v: 1, reason: 'disks', by: 'anna', until });
-    const found = drill({ target: 'i-2' }, { graceful: true, veto, settings: { vetoes: ['pre-graceful'] } });
-    expect(outcome(found)).toBe('blocked');
-    expect(found.cases[0]?.hooks.map(({ phase, veto: by }) => [phase, by])).toEqual([
-      ['pre-graceful', 'anna: disks'],
-    ]);
-  });
 
   it('is blocked by what a switchover is refused for', () => {
     const found = drill({ target: 'i-2', told: { 'i-2': { status: { paused: true } } } }, { graceful: true });
@@ -258,36 +242,33 @@ it('nothing is simulated without readings, or without another voter', () => {
 });
 
 it('a made-up hook has the variables of a recorded one', () => {
-  const at = (graceful: boolean) => ({
+  const failure = {
     failed: place('i-1'),
     successor: place('i-2'),
     replicas: [place('i-2')],
     cluster: 'orders',
     leader: '10.0.0.3',
-    graceful,
     at: by.now,
     vetoes: [],
     veto: '',
-  });
-  for (const scenario of ['dead-master-no-promotion', 'graceful-auto-no-promotion']) {
-    const recorded = recordedHooks().filter((hook) => hook.scenario === scenario);
+  };
+    const recorded = recordedHooks().filter((hook) => hook.scenario === 'dead-master-no-promotion');
     expect(recorded.length).toBeGreaterThan(3);
     for (const { phase, env } of recorded)
       expect([
         phase,
-        ...Object.keys(environmentOf(phase, at(scenario.startsWith('graceful')))).sort(),
+        ...Object.keys(environmentOf(phase, failure)).sort(),
       ]).toEqual([
         phase,
         ...Object.keys(env)
           .filter((name) => name.startsWith('ORC_'))
           .sort(),
       ]);
-  }
 });
 
 it('names the voter whose agent takes no part in the elections of the others', () => {
   const elects = { server: { elects: 'first' } };
-  const given = input({ told: { 'i-1': elects, 'i-3': elects } });
+  const given = input({ told: { 'i-1': elects, 'i-2': { server: { elects: null } }, 'i-3': elects } });
   const { arbiter: _, ...facts } = given.facts;
   const found = decideDrill({ ...given, facts });
   expect(found).toMatchObject({

@@ -38,7 +38,6 @@ describe('the first epoch', () => {
 
   it.each<[string, LosslessCase, object]>([
     ['the option says so', {}, { option: 'async' }],
-    ['fencing is fast', { input: { fencing: 'fast' } }, {}],
     ['adopted data has clients', { local: { adopted: true } }, {}],
     ['the server lacks the plugins', { own: report({ capable: false }) }, {}],
     ['a voter does not report that it can acknowledge', { peers: [told('i-2', '', undefined)] }, {}],

@@ -51,13 +51,12 @@ describe('a requested promotion', () => {
   });
 });
 
-it('a promoted server has a fence wait even with fencing: fast, since Orchestrator did not make it writable', () => {
+it('a promoted server has a fence wait', () => {
   const record = {
     writers: [by.writerEntry(1, 'i-1'), by.writerEntry(2, 'i-2', { reason: 'promote' })],
     opened: [by.openedEntry(1)],
   };
   const input = {
-    fencing: 'fast',
     acknowledged: { epoch: 2, voters: 1 },
     claimed: { epoch: 2, mono: by.now.mono },
   } as const;

@@ -354,12 +354,6 @@ describe('the fence wait', () => {
       for: ['i-3 (10.0.0.3)'],
     });
   });
-
-  it('is skipped with fencing: fast, and so is the majority', () => {
-    const { claimed: _, ...input } = inputOf({ input: { fencing: 'fast' }, local: { open: true } });
-    const decision = decideRole(input);
-    expect(decision).toMatchObject({ kind: 'create', entry: { key: 'opened/2' } });
-  });
 });
 
 describe('the arbiter', () => {
@@ -611,7 +605,6 @@ describe('a writable primary that was declared dead', () => {
           input: { arbiter: arbiter([named], replicas, { ...by.now, mono: by.now.mono - 1 }) },
         }),
     ],
-    ['where the arbiter opened the other one', () => open([named], { input: { fencing: 'fast' } })],
     ['while the other one is not heard', () => open([named], { peers: [by.peer('i-1', acked)] })],
     [
       'while no majority knows its epoch',

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { decideRole } from '../../../../src/failover/role/decide.ts';
 import type { RoleInput } from '../../../../src/failover/role/types.ts';
 import type { ArbiterView } from '../../../../src/model/arbiter.ts';
-import { known, unknown } from '../../../../src/model/reading.ts';
+import { unknown } from '../../../../src/model/reading.ts';
 import type { RoleRecord } from '../../../../src/model/roles.ts';
 import * as by from '../../../support/builders/mysql.ts';
 import { arbiter, recovery, roleInput, seen } from '../../../support/builders/role.ts';
@@ -73,37 +73,5 @@ describe('the successor of a takeover', () => {
       kind: 'close',
       because: 'epoch 2 is held by i-3',
     });
-  });
-});
-
-describe('with fencing: fast', () => {
-  const fast = { fencing: 'fast' } as const;
-  it('a successor that Orchestrator made writable stays so without a limit, and claims', () => {
-    const died = arbiter([recovery('r1', 'i-1', 'i-2')]);
-    expect(decide({ ...fast, arbiter: died }, one, 0)).toMatchObject({ kind: 'create' });
-    expect(decide({ ...fast, arbiter: unknown<ArbiterView>('no leader') }, one, 0).kind).not.toBe('close');
-  });
-
-  it('such a successor stays writable during a store outage, and claims when the store is back', () => {
-    const died = arbiter([recovery('r1', 'i-1', 'i-2')]);
-    const roles = unknown('throttled', known(by.record(one), by.now));
-    expect(decide({ ...fast, arbiter: died, roles }, one, 0)).toMatchObject({
-      kind: 'wait',
-      until: 'the role store is read',
-    });
-  });
-
-  it('a writable server stays so until its epoch is active', () => {
-    const record = { ...one, writers: [...(one.writers ?? []), by.writerEntry(2, 'i-2')] };
-    const input = { ...fast, acknowledged: { epoch: 2, voters: 1 }, arbiter: arbiter([]) };
-    expect(decide(input, record, 0).kind).not.toBe('close');
-    expect(decide({ ...input, fencing: 'strict' }, record, 0).kind).toBe('close');
-  });
-
-  it('the old primary is fenced for another host’s epoch', () => {
-    const opening = { epoch: 0, start: 's1', phase: 'open' } as const;
-    const silent = unknown<ArbiterView>('no leader');
-    expect(decide({ ...fast, arbiter: silent, opening }, one, 0).kind).toBe('close');
-    expect(decide({ ...fast, arbiter: arbiter([]) }, one, 0).kind).toBe('close');
   });
 });

@@ -113,8 +113,7 @@ describe('the primary', () => {
     expect(decide('i-1', peers, { arbiter: running }, long).kind).toBe(afterAMinute);
   });
 
-  it('is not with fast fencing, nor before it has been read-only for 4 s', () => {
-    expect(decide('i-1', [second, third], { arbiter: named, fencing: 'fast' }).kind).toBe('wait');
+  it('is not before it has been read-only for 4 s', () => {
     const local = { closedSince: by.now.mono - 3_999 };
     expect(decide('i-1', [second, third], { arbiter: named }, local).kind).toBe('wait');
   });

@@ -28,7 +28,7 @@ const decide = (given: SwitchoverCase) =>
 describe('the plan', () => {
   it('is for the agents, whether or not Orchestrator answers or a replica is dead', () => {
     for (const given of [{}, { facts: away }, { self: 'i-1', told: { 'i-3': undefined } }])
-      expect(decide(given)).toMatchObject({ kind: 'plan', byAgents: true });
+      expect(decide(given)).toMatchObject({ kind: 'plan' });
   });
 
   it('is refused while neither Orchestrator nor a replica answers, because the fence wait would follow', () => {
@@ -36,11 +36,11 @@ describe('the plan', () => {
     expect(JSON.stringify(decision)).toContain('writes would stop for over 30 s');
   });
 
-  it('is a takeover while one agent does not know that way, and names the option', () => {
+  it('is refused while one agent takes no part', () => {
     const told = { 'i-2': agent({ switchesOver: null }) };
-    expect(decide({ told })).not.toHaveProperty('byAgents');
-    expect(JSON.stringify(decide({ told }))).toContain('switchover: agents');
-    expect(decide({ told, facts: away }).kind).toBe('unknown');
+    expect(JSON.stringify(decide({ told, target: 'i-3' }))).toContain(
+      'i-2 (10.0.0.2) takes no part in switchovers',
+    );
   });
 
   it.each([{ barred: true }, { excluded: true }] as const)("obeys Orchestrator's %j", (exclusion) => {

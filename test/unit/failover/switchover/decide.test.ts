@@ -22,11 +22,11 @@ describe('a switchover', () => {
     const decision = decide();
     expect(decision).toMatchObject({ kind: 'plan', epoch: 1, from: place('i-1'), to: place('i-2') });
     expect(decision.kind === 'plan' && decision.sentences).toEqual([
-      'Orchestrator repoints the other replicas to i-2 (10.0.0.2), and sets i-1 (10.0.0.1) read_only: writes fail from then on',
-      'when i-2 (10.0.0.2) has applied everything, Orchestrator makes it writable; its agent claims the epoch after 1, which 2 of 3 voters acknowledge',
-      'once the agent of i-1 (10.0.0.1) reports it fenced, /primary is 200 at i-2 (10.0.0.2); clients reconnect',
-      'i-1 (10.0.0.1) replicates from i-2 (10.0.0.2)',
-      'if Orchestrator gives up, the agent of i-1 (10.0.0.1) makes it writable again as soon as all other servers replicate from it',
+      'i-1 (10.0.0.1) becomes read-only and disconnects its clients: writes fail from then on',
+      'when i-2 (10.0.0.2) has applied everything, its agent claims the epoch after 1, which 2 of 3 voters acknowledge',
+      'i-2 (10.0.0.2) becomes writable, and /primary is 200 there; clients reconnect',
+      'i-1 (10.0.0.1) and the other servers replicate from i-2 (10.0.0.2)',
+      'if i-1 (10.0.0.1) cannot be made read-only, or i-2 (10.0.0.2) has not caught up two seconds later, i-1 (10.0.0.1) stays the primary',
     ]);
     expect(decide({ told: { 'i-2': { server: { lagSeconds: 2 } } } })).toMatchObject({ to: place('i-3') });
   });
@@ -35,15 +35,6 @@ describe('a switchover', () => {
     expect(decide({ target })).toMatchObject({ kind: 'plan', to: place('i-3') });
   });
 
-  it('goes without a replica that is dead, and says so', () => {
-    const dead = { 'i-3': { alive: false } };
-    const decision = decide({ seen: dead, told: { 'i-3': undefined } });
-    expect(decision.kind === 'plan' && decision.sentences.at(-1)).toBe(
-      'i-3 (10.0.0.3) does not answer Orchestrator: the switchover goes ahead without it, and its agent repoints it to i-2 (10.0.0.2) when it is back',
-    );
-    const elsewhere = { 'i-3': { alive: false, master: { host: '10.0.0.2', port: 3306 } } };
-    expect(decide({ seen: elsewhere })).toMatchObject({ kind: 'plan', sentences: { length: 5 } });
-  });
 
   it('names the clients that shut an agent out of its server', () => {
     const shutOut = { server: { readOnly: null, full: true } };
@@ -82,8 +73,6 @@ describe('a target', () => {
       'its agent has just changed something',
       { told: { 'i-2': { status: { governor: { well: false, wants: [] } } } } },
     ],
-    ['Orchestrator does not see it alive', { seen: { 'i-2': { alive: false } } }],
-    ['Orchestrator does not see it alive, or has it in downtime', { seen: { 'i-2': { downtimed: true } } }],
     ['its promotion rule is must_not', { seen: { 'i-2': { barred: true } } }],
     [
       "its data differs from the primary's in crm.leads",
@@ -93,10 +82,6 @@ describe('a target', () => {
     [
       'it does not replicate from the primary ',
       { told: { 'i-2': { server: { replicatesFrom: '10.0.0.3' } } } },
-    ],
-    [
-      'it does not replicate from the primary ',
-      { seen: { 'i-2': { master: { host: '10.0.0.3', port: 3306 } } } },
     ],
     ['its lag is not known', { told: { 'i-2': { server: { lagSeconds: null } } } }],
     ['it is 11 s behind, 10 s are allowed', { told: { 'i-2': { server: { lagSeconds: 11 } } } }],
@@ -220,8 +205,6 @@ describe('no switchover', () => {
     ['the agent of the primary i-1 (10.0.0.1) does not answer', { told: { 'i-1': undefined } }],
     ['is not the one that holds epoch 1', { told: { 'i-1': { server: { server: 'x' } } } }],
     ['the primary i-1 (10.0.0.1) is read-only', { told: { 'i-1': { server: { readOnly: true } } } }],
-    ['does not see the primary i-1 (10.0.0.1) alive', { seen: { 'i-1': { alive: false } } }],
-    ['has not seen yet that the primary i-1 (10.0.0.1) is writable', { seen: { 'i-1': { readOnly: true } } }],
     [
       "1 of 3 voters' agents have acknowledged epoch 1, 2 are needed; missing: i-1 (10.0.0.1), i-2 (10.0.0.2)",
       { told: { 'i-1': few, 'i-2': few } },
@@ -244,10 +227,6 @@ describe('no switchover', () => {
     expect(decide({ facts: { roles: unknown('throttled') } })).toMatchObject({
       kind: 'unknown',
       because: 'the role store: throttled',
-    });
-    expect(decide({ facts: { arbiter: unknown('no leader') } })).toMatchObject({
-      kind: 'unknown',
-      because: 'Orchestrator: no leader',
     });
     const foreign = known(by.record({ foreign: ['writer/2'] }), by.now);
     expect(decide({ facts: { roles: foreign } }).kind).toBe('unknown');

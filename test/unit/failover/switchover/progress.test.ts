@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { progressOf } from '../../../../src/failover/switchover/progress.ts';
 import { known } from '../../../../src/model/reading.ts';
-import type { TakeoverAnswer } from '../../../../src/model/switchover.ts';
+import type { SwitchoverAnswer } from '../../../../src/model/switchover.ts';
 import * as by from '../../../support/builders/mysql.ts';
 import { plan, type SwitchoverCase, switchoverInput } from '../../../support/builders/switchover.ts';
 
@@ -15,19 +15,18 @@ const roles = (holder: string | undefined, opened: readonly number[]) =>
     by.now,
   );
 
-const progress = (given: SwitchoverCase, answer?: TakeoverAnswer, answeredMsAgo = 5_000) => {
+const progress = (given: SwitchoverCase, answer?: SwitchoverAnswer, answeredMsAgo = 1_000) => {
   const { facts, own } = switchoverInput(given);
   const answered = answer && { answer, mono: by.now.mono - answeredMsAgo };
   return progressOf(plan, answered, facts, own);
 };
-const failed: TakeoverAnswer = { kind: 'failed', because: 'a hook' };
+const failed: SwitchoverAnswer = { kind: 'failed', because: 'a lock', remedy: 'wait' };
 const open = { server: { readOnly: false } };
 const closed = { server: { readOnly: true } };
 
 describe('the progress of a switchover', () => {
   it('is reported step by step', () => {
     expect(progress({})).toEqual({ steps: [] });
-    expect(progress({}, { kind: 'done' })).toEqual({ steps: ['answered'] });
     const two = roles('i-2', [1]);
     expect(progress({ facts: { roles: two } })).toEqual({ steps: ['claimed'] });
     const both = { facts: { roles: roles('i-2', [1, 2]) } };
@@ -49,15 +48,13 @@ describe('the progress of a switchover', () => {
     expect(progress({ facts: { roles: roles('i-3', [1]) } })).toEqual({ steps: [], result: 'overtaken' });
   });
 
-  it('is a failure by what Orchestrator said, unless the epoch was claimed all the same', () => {
-    expect(progress({}, failed, 4_999)).toEqual({ steps: [], result: 'failed' });
+  it('is a failure once the order has failed, unless the epoch was claimed all the same', () => {
+    expect(progress({}, failed, 999)).toEqual({ steps: [], result: 'failed' });
     expect(progress({ facts: { roles: roles('i-2', [1]) } }, failed)).toEqual({ steps: ['claimed'] });
-    expect(progress({}, { kind: 'doubt', because: 'no answer' })).toEqual({ steps: [] });
   });
 
-  it('is undone when the old primary is seen writable by its agent and by Orchestrator, a while later', () => {
+  it('is undone when the old primary is seen writable by its agent, a while later', () => {
     expect(progress({}, failed)).toEqual({ steps: ['undone'], result: 'failed' });
     expect(progress({ told: { 'i-1': closed } }, failed).steps).toEqual([]);
-    expect(progress({ seen: { 'i-1': { readOnly: true } } }, failed).steps).toEqual([]);
   });
 });

@@ -39,7 +39,7 @@ const booksAt = ({ there = whole, onReplica = there, ...notes }: End) =>
     { host: 'c', rows: new Set(onReplica) },
   ]);
 
-const all: readonly Guarantee[] = ['lossless', 'async', 'fast'];
+const all: readonly Guarantee[] = ['lossless', 'async'];
 
 describe('the books', () => {
   it.each<readonly [string, End]>([
@@ -66,9 +66,9 @@ describe('the books', () => {
     [/of the primary are not on c: 2$/, { onReplica: [1, 5, 6] }, all],
     [/of c are not on the primary: 3$/, { onReplica: [...whole, 3] }, all],
     [/^no row was acknowledged$/, { rows: [] }, all],
-    [/^a and b .* same time$/, { rows: [...rows, row(7, 'a')], there: [...whole, 7] }, ['lossless', 'async']],
-    [/^a kept an idle client/, { idle: { host: 'a' } }, ['lossless', 'async']],
-    [/^a kept an idle client/, { idle: { host: 'a', disconnectedAt: 55 } }, ['lossless', 'async']],
+    [/^a and b .* same time$/, { rows: [...rows, row(7, 'a')], there: [...whole, 7] }, all],
+    [/^a kept an idle client/, { idle: { host: 'a' } }, all],
+    [/^a kept an idle client/, { idle: { host: 'a', disconnectedAt: 55 } }, all],
   ])('find %s', (fault, end, broken) => {
     const books = booksAt(end);
     expect(all.filter((one) => faultsIn(books, one).some((found) => fault.test(found)))).toEqual(broken);

@@ -19,7 +19,6 @@ describe('the options of a server', () => {
       admin_port: 63_132,
       bind: '0.0.0.0',
       allow_read_only_writers: false,
-      fencing: 'strict',
       adopt: false,
       restart_replicas: true,
       rebuild: 'manual',

@@ -21,16 +21,24 @@ const problems = async (servers: string, orchestrator: string): Promise<readonly
 
 it('accepts options that equal MySQL’s, by default or explicitly', async () => {
   await expect(load('', '')).resolves.toBeDefined();
-  await expect(load('', 'fencing: strict, mysql_port: 3306')).resolves.toBeDefined();
-  await expect(load('fencing: fast, port: 3307', 'fencing: fast, mysql_port: 3307')).resolves.toBeDefined();
+  await expect(
+    load('fencing: strict, switchover: agents', 'fencing: strict, mysql_port: 3306'),
+  ).resolves.toBeDefined();
+  await expect(load('port: 3307', 'mysql_port: 3307')).resolves.toBeDefined();
 });
 
 it('refuses options that differ, and names both keys', async () => {
-  expect(await problems('port: 3307', 'fencing: fast, mysql_port: 3306')).toEqual([
-    'services.orchestrator.options.fencing: is fast, but services.db.options.fencing is strict: write the same in both places',
+  expect(await problems('port: 3307', 'mysql_port: 3306')).toEqual([
     'services.orchestrator.options.mysql_port: is 3306, but services.db.options.port is 3307: write the same in both places',
   ]);
-  expect(await problems('fencing: fast', '')).toEqual([
-    'services.orchestrator.options: fencing: is strict, but services.db.options.fencing is fast: write the same in both places',
+});
+
+it('refuses the values that let Orchestrator make a server writable, and names the step', async () => {
+  expect(await problems('fencing: fast, switchover: orchestrator', 'fencing: fast')).toEqual([
+    expect.stringMatching(/^services.db.options.\w+: .*: remove this option/),
+    expect.stringMatching(/^services.db.options.\w+: .*: remove this option/),
+    expect.stringMatching(
+      /^services.orchestrator.options.fencing: .*two writable servers: remove this option/,
+    ),
   ]);
 });

@@ -5,8 +5,7 @@ import { fitsType, settingsTable } from '../../../../src/services/orchestrator/s
 import { input, options } from '../../../support/membership/orchestrator.ts';
 import { configOf } from '../../../support/recordings/read.ts';
 
-const problems = (settings: object, fencing = 'strict'): readonly string[] =>
-  settingsProblems(options({ settings, fencing }));
+const problems = (settings: object): readonly string[] => settingsProblems(options({ settings }));
 
 describe('settings that are passed through', () => {
   it('are refused when Orchestrator has no such key, with the nearest', () => {
@@ -79,13 +78,12 @@ describe('settings that are passed through', () => {
     expect(problems({ [key]: value })).toEqual([`settings.${key}: managed by the agent: ${why}`]);
   });
 
-  it('are refused with strict fencing if they would make a server writable without the agents', () => {
+  it('are refused if they would make a server writable without the agents', () => {
     const settings = { ApplyMySQLPromotionAfterMasterFailover: true, RecoverNonWriteableMaster: true };
     expect(problems(settings)).toEqual([
-      'settings.ApplyMySQLPromotionAfterMasterFailover: managed by the agent: with fencing: strict the agents make the successor writable',
-      'settings.RecoverNonWriteableMaster: managed by the agent: with fencing: strict a read-only master was fenced on purpose',
+      'settings.ApplyMySQLPromotionAfterMasterFailover: managed by the agent: the agents make the successor writable',
+      'settings.RecoverNonWriteableMaster: managed by the agent: a read-only master was fenced on purpose',
     ]);
-    expect(problems(settings, 'fast')).toEqual([]);
   });
 
   it('are refused in combinations with which Orchestrator does not start', () => {

@@ -40,13 +40,12 @@ describe('the rendered file', () => {
     });
   });
 
-  it('lets the agents make the successor writable with strict fencing, and Orchestrator with fast', () => {
+  it('lets the agents make the successor writable', () => {
     expect(render()).toMatchObject({
       ApplyMySQLPromotionAfterMasterFailover: false,
       RecoverNonWriteableMaster: false,
       MasterFailoverDetachReplicaMasterHost: false,
     });
-    expect(render({ fencing: 'fast' })).toMatchObject({ ApplyMySQLPromotionAfterMasterFailover: true });
   });
 
   it('knows servers by their private addresses and the cluster by its name', () => {
@@ -107,7 +106,6 @@ describe('the rendered file', () => {
 
   it('is of the right type in every key, whatever the options: a wrong one ends Orchestrator', async () => {
     const anyOptions = fc.record({
-      fencing: fc.constantFrom('strict', 'fast'),
       poll_seconds: fc.integer({ min: 1, max: 60 }),
       block_seconds: fc.integer({ min: 0, max: 86_400 }),
       http_port: fc.integer({ min: 1, max: 65_535 }),

@@ -106,11 +106,13 @@ describe('the drill of a lossless cluster', () => {
     expect(drill?.cases[0]?.blocks[0]?.because).toMatch(/refuses: .* may lack commits .* i-3/);
   });
 
+  const part = { server: { elects: 'backstop', castsNoVote: true, switchesOver: true }, status: { ballot: {} } };
+
   it('plays a switchover, which needs no witness', () => {
-    const input = inputIn({ hosts: { 'i-3': { ...restarted, ...behind } } });
+    const input = inputIn({ hosts: { 'i-1': part, 'i-2': part, 'i-3': { ...part, ...restarted, ...behind, server: part.server } } });
     const report = drillReport(decideDrill({ ...input, ...input.failover, graceful: true, veto: '' }));
     expect(report.outcome).toBe('one-writer');
-    expect(stepsOf(report, 'i-2')?.slice(0, 2)).toEqual(['require-acks', 'create']);
+    expect(stepsOf(report, 'i-2')).toContain('create');
     expect(stepsOf(report, 'i-2', 'i-1')).toContain('disconnect');
   });
 
@@ -120,7 +122,7 @@ describe('the drill of a lossless cluster', () => {
     ['semi-sync', 'lossless'],
   ] as const)('is not blocked while %s becomes %s', (durability, wanted) => {
     const hosts = Object.fromEntries(
-      by.ids.map((id) => [id, { durability: { wanted, acknowledges: id !== 'i-1' } }]),
+      by.ids.map((id) => [id, { ...part, durability: { wanted, acknowledges: id !== 'i-1' } }]),
     );
     const input = inputIn({ durability, hosts });
     for (const asked of [{}, { lose: 'i-3' }, { graceful: true }]) {

@@ -40,7 +40,7 @@ const contentOf = (service: string, facts: Facts, observed: Observed): string | 
     opened,
     address,
     replaced: former && at(former),
-    elects: facts.election !== undefined,
+    elects: facts.election !== undefined && !own.castsNoVote,
     switchesOver: own.switchesOver,
     isOrdered: ordersIn(facts).some(({ epoch }) => epoch === opened.epoch),
     outage: facts.election?.outage,

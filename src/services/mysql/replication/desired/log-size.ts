@@ -38,8 +38,7 @@ const limitWants = (stage: string, { options }: Input, { maxLogBytes }: ServerSt
 /** Tried once, while the clients still write. */
 const rotationWants = (stage: string, { service, options }: Input, facts: Facts): readonly Want[] => {
   const self = lastKnown(facts.identity)?.value.instance;
-  const { id } =
-    inquiriesIn(facts).find(({ to, imminent, closes }) => to === self && imminent && !closes) ?? {};
+  const { id } = inquiriesIn(facts).find(({ to, imminent }) => to === self && imminent) ?? {};
   if (id === undefined || rotatedNote(service).read(facts.state).id === id) return [];
   const because = 'after the switchover, replicas search the newest binary log';
   const rotation = {

@@ -120,7 +120,6 @@ export const presentOf = (input: Input, facts: Facts, observed: Observed): Prese
     ...(opening === undefined ? {} : { opening }),
     ...releaseToRecord(facts, input.service, server.version),
     gtid: gtidsOf(dialect),
-    fencing: input.options.fencing,
     durability: durabilityOf(input, facts, { dialect, marker, server }, incarnation),
   });
   return {

@@ -16,11 +16,11 @@ const isNotCommitting = (id: number): string => `NOT @@global.rpl_semi_sync_mast
   SELECT 1 FROM information_schema.processlist WHERE id = ${id}
     AND (command = 'Sleep' OR ((time >= 1 OR info REGEXP '^SELECT') AND state NOT REGEXP 'semi-sync|commit')))`;
 
-const kills = (dialect: DialectName, what: 'QUERY' | 'CONNECTION', { connections }: Blocking): Text[] => {
+const kills = (dialect: DialectName, { connections }: Blocking): Text[] => {
   const killOf = (id: number): string => {
-    const kill = `KILL ${what} ${id}`;
+    const kill = `KILL CONNECTION ${id}`;
     if (dialect === 'mysql') return kill;
-    const guarded = what === 'QUERY' ? kill : `IF ${isNotCommitting(id)} THEN ${kill}; END IF`;
+    const guarded = `IF ${isNotCommitting(id)} THEN ${kill}; END IF`;
     // The client may have left by now.
     return `BEGIN NOT ATOMIC DECLARE CONTINUE HANDLER FOR 1094 BEGIN END; ${guarded}; END`;
   };
@@ -32,20 +32,19 @@ export const freeApplierWants = ({ stage, input, dialect, present }: RoleContext
   const blocking = present.applierBlockers;
   if (blocking === undefined) return [];
   const because = `it must apply what it has received: ${blocking.found.join('; ')}`;
-  const statements = kills(dialect.name, 'CONNECTION', blocking);
+  const statements = kills(dialect.name, blocking);
   return [sql(stage, 'disconnect-blockers', input.options.socket, statements, because)];
 };
 
-/** Stage `<service>/unblock`: for a switchover with `--force`, and for a takeover that stalls the writes. */
+/** Stage `<service>/unblock`: for a switchover with `--force`. */
 export const unblockStages = (
   { service, options }: Input,
   { blockers, dialect }: Observed,
 ): readonly DesiredStage[] => {
-  const { ends, begun } = blockers?.inquiry ?? {};
-  if (blockers === undefined || !(ends || begun) || blockers.connections.length === 0) return [];
+  if (!blockers?.inquiry.ends || blockers.connections.length === 0) return [];
   const name = `${service}/unblock`;
-  const statements = kills(dialect, begun ? 'QUERY' : 'CONNECTION', blockers);
-  const because = `a switchover is ${begun ? 'given up' : 'forced'}: ${blockers.found.join('; ')}`;
+  const statements = kills(dialect, blockers);
+  const because = `a switchover is forced: ${blockers.found.join('; ')}`;
   const step = sql(name, 'kill', options.socket, statements, because);
   return [{ ...sideStage({ service, name, timeoutMs: 10_000 }, [step]), withoutBackoff: true }];
 };

@@ -64,7 +64,7 @@ const testimony = (world: CommitWorld, member: Member, record: RoleRecord | unde
 const reportOf = (world: CommitWorld, member: Member, record: RoleRecord | undefined): DurabilityReport => {
   const { waits, connection, notes } = member.db;
   return {
-    wanted: wantedDurability({ option: world.option, fencing: 'strict' }, record),
+    wanted: wantedDurability(world.option, record),
     capable: true,
     commits: waits === undefined ? 'async' : waits.forever ? 'lossless' : 'semi-sync',
     acknowledges: connection?.acknowledges === true,

@@ -84,7 +84,6 @@ describe('a guarded server', () => {
     expect(takenOver()).toMatchObject({ epoch: 0, until: since + 30_000, start: 'start-1', open: true });
     // Since when it is open is not known: the rule gives it nothing.
     expect(takenOver({ writability: {} })).toMatchObject({ epoch: 0, until: by.now.mono });
-    expect(takenOver({}, { fencing: 'fast' })).toBe('unknown');
     expect(guarded.serverToGuard(inputOf(), living('i-1', { writability }), seen())).not.toHaveProperty(
       'until',
     );

@@ -6,9 +6,6 @@ import { withNotes } from '../../../../../src/model/note.ts';
 import type { Want } from '../../../../../src/model/want.ts';
 import { beforeChange } from '../../../../../src/services/common/replication/sessions.ts';
 import { desired } from '../../../../../src/services/mysql/desired.ts';
-import { publish } from '../../../../../src/services/mysql/index.ts';
-import { observeBlockers } from '../../../../../src/services/mysql/replication/blockers.ts';
-import { takeoverStages } from '../../../../../src/services/mysql/replication/desired/takeover.ts';
 import * as by from '../../../../support/builders/mysql.ts';
 import { inputOf, living, stateWith } from '../../../../support/builders/mysql-stages.ts';
 
@@ -65,29 +62,6 @@ describe('in a switchover', () => {
       ['server.close'],
     ]);
   });
-});
-
-it("before Orchestrator's takeover, the primary closes the sessions once, and only then answers", async () => {
-  const inquiry = { id: 'q1', from: 'i-1', to: 'i-2', imminent: true, closes: true } as const;
-  const look = async (facts: Facts) => {
-    const blockers = await observeBlockers(
-      facts,
-      {} as never,
-      { dialect: 'mariadb', socket: 's' },
-      {} as never,
-    );
-    const observed = { ...writable, ...(blockers && { blockers }) };
-    const wants = takeoverStages(inputOf(), observed).flatMap((stage) => stage.wants);
-    return { wants, answers: JSON.stringify(publish(observed)).includes('"q1"') };
-  };
-  const first = living('i-1', { inquiry });
-  const before = await look(first);
-  const { passes, notes } = play(first, () => before.wants);
-  expect([passes[0], before.answers]).toEqual([['sessions.close'], false]);
-  expect(await look({ ...first, state: { ...first.state, notes } })).toEqual({ wants: [], answers: true });
-  expect(await look(living('i-2', { inquiry }))).toEqual({ wants: [], answers: true });
-  const pause = { reason: 'new disks', by: 'root', since: 0 };
-  expect(await look({ ...first, state: { ...first.state, pause } })).toEqual({ wants: [], answers: true });
 });
 
 it('a change of durability first has routers hold connections, and closes the sessions once', () => {
