@@ -19,9 +19,10 @@ export const orderOf = ({ now }: World, { agent: { order } }: Host) =>
 const reportOf = (world: World, host: Host, { roles, local }: RoleInput): JsonObject => {
   const { server, disk } = host;
   const { elects = null } = world.rules;
+  const castsNoVote = world.rules.castsNoVote === true;
   const goesFirst = world.rules.goesFirst?.(host) === true;
   // The server starts again when it likes, as it does for an operator or after the agent's patience.
-  if (!server.up) return { elects, goesFirst, down: true, givesWay: goesFirst };
+  if (!server.up) return { elects, castsNoVote, goesFirst, down: true, givesWay: goesFirst };
   const record = lastKnown(roles)?.value;
   const top = record && highestClaim(record);
   const source = world.hosts[server.master ?? -1];
@@ -29,6 +30,7 @@ const reportOf = (world: World, host: Host, { roles, local }: RoleInput): JsonOb
   const isOpened = disk.note?.phase === 'open' && disk.note.epoch === top?.epoch;
   return {
     elects,
+    castsNoVote,
     goesFirst,
     streams: local.streams ?? (server.replicates && isSent),
     held: !server.open && isOpened && disk.note?.start === local.start,

@@ -35,6 +35,8 @@ export interface Rules {
   readonly elects: Elects | undefined;
   /** The hosts whose agents do not wait for the arbiter. */
   readonly goesFirst?: (host: Host) => boolean;
+  /** All hosts have `failover: orchestrator-only`. */
+  readonly castsNoVote?: boolean;
   /** SSM's readings are behind for some hosts. */
   readonly roleStore: RoleInput['roleStore'];
   /** What of the own acknowledgement counts for t_claim: what the others are told. */

@@ -217,7 +217,6 @@ describe('a switchover', () => {
     expect(kindsOf(found, 'i-1')).toEqual(['resign', 'wait', 'acknowledge', 'wait', 'follow']);
   });
 
-
   it('is blocked by what a switchover is refused for', () => {
     const found = drill({ target: 'i-2', told: { 'i-2': { status: { paused: true } } } }, { graceful: true });
     expect([outcome(found), because(found.blocks)]).toEqual([
@@ -252,18 +251,15 @@ it('a made-up hook has the variables of a recorded one', () => {
     vetoes: [],
     veto: '',
   };
-    const recorded = recordedHooks().filter((hook) => hook.scenario === 'dead-master-no-promotion');
-    expect(recorded.length).toBeGreaterThan(3);
-    for (const { phase, env } of recorded)
-      expect([
-        phase,
-        ...Object.keys(environmentOf(phase, failure)).sort(),
-      ]).toEqual([
-        phase,
-        ...Object.keys(env)
-          .filter((name) => name.startsWith('ORC_'))
-          .sort(),
-      ]);
+  const recorded = recordedHooks().filter((hook) => hook.scenario === 'dead-master-no-promotion');
+  expect(recorded.length).toBeGreaterThan(3);
+  for (const { phase, env } of recorded)
+    expect([phase, ...Object.keys(environmentOf(phase, failure)).sort()]).toEqual([
+      phase,
+      ...Object.keys(env)
+        .filter((name) => name.startsWith('ORC_'))
+        .sort(),
+    ]);
 });
 
 it('names the voter whose agent takes no part in the elections of the others', () => {

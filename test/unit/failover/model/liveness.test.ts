@@ -69,6 +69,7 @@ describe('the model', { timeout: 120_000 * times }, () => {
   it.each<[string, Histories]>([
     ['works', troubles({ count: 3 })],
     ['fails', withFailingArbiter(troubles({ count: 3 }))],
+    ['alone replaces a lost primary', troubles({ count: 3, elects: 'never' })],
   ])('loses nothing in switchovers by the agents while Orchestrator %s', async (_, all) => {
     await inEach(amidSwitchovers(all), 30, (history) =>
       expect(recovered(history, true).world.violations).toEqual([]),

@@ -35,7 +35,6 @@ describe('a switchover', () => {
     expect(decide({ target })).toMatchObject({ kind: 'plan', to: place('i-3') });
   });
 
-
   it('names the clients that shut an agent out of its server', () => {
     const shutOut = { server: { readOnly: null, full: true } };
     expect(reasons({ told: { 'i-1': shutOut } })).toContain(

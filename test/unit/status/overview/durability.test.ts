@@ -106,10 +106,15 @@ describe('the drill of a lossless cluster', () => {
     expect(drill?.cases[0]?.blocks[0]?.because).toMatch(/refuses: .* may lack commits .* i-3/);
   });
 
-  const part = { server: { elects: 'backstop', castsNoVote: true, switchesOver: true }, status: { ballot: {} } };
+  const part = {
+    server: { elects: 'backstop', castsNoVote: true, switchesOver: true },
+    status: { ballot: {} },
+  };
 
   it('plays a switchover, which needs no witness', () => {
-    const input = inputIn({ hosts: { 'i-1': part, 'i-2': part, 'i-3': { ...part, ...restarted, ...behind, server: part.server } } });
+    const input = inputIn({
+      hosts: { 'i-1': part, 'i-2': part, 'i-3': { ...part, ...restarted, ...behind, server: part.server } },
+    });
     const report = drillReport(decideDrill({ ...input, ...input.failover, graceful: true, veto: '' }));
     expect(report.outcome).toBe('one-writer');
     expect(stepsOf(report, 'i-2')).toContain('create');

@@ -88,7 +88,7 @@ export class CommitWorld extends World {
 
   constructor(setting: Setting, rules: CommitRules = commitRules, claim: Partial<ClaimEntry> = {}) {
     const { count, seed, spares, dialect, durability, roleStore } = setting;
-    const elects = setting.elects === 'never' ? undefined : setting.elects;
+    const elects = setting.elects === 'never' ? 'backstop' : setting.elects;
     const goesFirst = ({ index }: Host): boolean => index >= count + spares - (setting.goingFirst ?? 0);
     super(
       count,
@@ -99,6 +99,7 @@ export class CommitWorld extends World {
         roleStore,
         elects,
         goesFirst,
+        castsNoVote: setting.elects === 'never',
         heedsLostState: rules.asksVoters,
       },
       spares,
