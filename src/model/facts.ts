@@ -32,13 +32,6 @@ export interface Writability {
   readonly since: number;
 }
 
-/** How Orchestrator has seen the cluster's live servers since `epoch` became the newest activated epoch. */
-export interface SeenServers {
-  readonly epoch: number;
-  /** By host, as the arbiter names it. */
-  readonly by: { readonly [host: string]: Writability };
-}
-
 export interface Facts {
   readonly at: Instant;
   readonly host: HostFacts;
@@ -73,8 +66,6 @@ export interface Facts {
   readonly writability?: { readonly [service: string]: Writability };
   /** What the services have read in this pass, and want in the agent's notes. */
   readonly readings?: StoredNotes;
-  /** Absent while Orchestrator's view is unknown. */
-  readonly servers?: SeenServers;
   /** The lease of this host's server. Absent if no daemon keeps leases (the lease rule in docs/internals/protocol.md). */
   readonly lease?: LeaseView;
   /** The primary's epoch, if a switchover requested on this host has just failed (the reactivation rule in docs/internals/protocol.md). */

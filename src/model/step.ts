@@ -179,8 +179,6 @@ export interface StepKinds {
     /** For https: the PEM file with the authorities. */
     readonly trust?: { readonly file: string; readonly anyName?: boolean };
     readonly timeoutMs: number;
-    /** The service finishes the work without the caller, so a time-out is no failure. */
-    readonly outlasts?: true;
     /** Answers which mean that the wanted state already holds. */
     readonly accept: readonly { readonly status: number; readonly bodyIncludes: string }[];
   };

@@ -9,7 +9,7 @@ import { trackElection } from '../../failover/election/outage.ts';
 import { type ClaimedInput, trackClaimed, trackFirstClaim } from '../../failover/lease/claimed.ts';
 import type { RenewalsGranted } from '../../failover/lease/renewals-granted.ts';
 import { serverReport } from '../../failover/role/server-report.ts';
-import { trackServers, trackWritability } from '../../failover/role/writability.ts';
+import { trackWritability } from '../../failover/role/writability.ts';
 import type { Machine } from '../../host/machine/port.ts';
 import type { CallContext } from '../../model/call.ts';
 import { type AgentConfig, hasPeers } from '../../model/config.ts';
@@ -122,13 +122,11 @@ const conclude = (memory: Memory, seen: Facts, services: readonly BoundService[]
   const facts = { ...known, published: Object.fromEntries(published), writability: memory.writability };
   memory.published = facts.published;
   const arbiter = services.map((s) => s.arbiter(facts)).find((view) => view !== undefined);
-  const servers = trackServers(memory.servers, arbiter, seen.roles, seen.at.mono);
-  memory.servers = servers;
   const notes = services.flatMap((s) => Object.entries(s.readings?.(facts) ?? {}));
   const readings = notes.length > 0 && Object.fromEntries(notes);
   return withElection(
     memory,
-    { ...facts, ...(arbiter && { arbiter }), ...(servers && { servers }), ...(readings && { readings }) },
+    { ...facts, ...(arbiter && { arbiter }), ...(readings && { readings }) },
     askedAt,
   );
 };

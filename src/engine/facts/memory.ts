@@ -7,7 +7,7 @@ import type { Claimed } from '../../failover/lease/claimed.ts';
 import type { WritabilityBy } from '../../failover/role/writability.ts';
 import type { Clock } from '../../host/clock/port.ts';
 import type { AgentConfig } from '../../model/config.ts';
-import type { Facts, SeenServers } from '../../model/facts.ts';
+import type { Facts } from '../../model/facts.ts';
 import type { Identity, MemberList } from '../../model/membership.ts';
 import type { Known } from '../../model/reading.ts';
 import type { RoleRecord } from '../../model/roles.ts';
@@ -39,7 +39,6 @@ export interface Memory {
   publishedAck: AgentState['acknowledged'];
   published: Facts['published'];
   writability: WritabilityBy;
-  servers: SeenServers | undefined;
   election: Tracked | undefined;
 }
 
@@ -67,7 +66,6 @@ export const newMemory = (clock: Clock, state: AgentState, kept?: Kept): Memory 
   publishedAck: undefined,
   published: undefined,
   writability: {},
-  servers: undefined,
   election: undefined,
 });
 

@@ -63,3 +63,7 @@ export const isStarting = (before: Election | undefined, { arbiter, peers }: Ele
   (before === undefined || before.isColdStart === true) &&
   arbiter?.kind === 'unknown' &&
   peers.every(({ status }) => status?.ballot === undefined || status.ballot.noPrimarySeen === true);
+
+export const seesReadOnly = ({ arbiter }: ElectionInput, address: string | undefined): boolean =>
+  arbiter?.kind === 'known' &&
+  arbiter.value.servers.some((s) => s.address.host === address && s.alive && s.readOnly);

@@ -5,7 +5,9 @@
 
 import { lastActivated, replacedByElection } from '../../cluster/record/epochs.ts';
 import type { ArbiterView, SeenRecovery } from '../../model/arbiter.ts';
+import { settleRecovery } from '../../model/remedies.ts';
 import type { ClaimEntry, RoleRecord } from '../../model/roles.ts';
+import type { Objection } from '../../model/switchover.ts';
 import { addressOf, isHere } from '../role/address.ts';
 import type { RoleInput } from '../role/types.ts';
 
@@ -122,3 +124,14 @@ export const settledBy = (input: RoleInput, record: RoleRecord, top: ClaimEntry)
     .filter(({ uid }) => top.recoveries.includes(uid))
     .filter(({ endedAt, failed }) => endedAt !== undefined || failed.host !== former);
 };
+
+/** Objects to a planned step while a recovery runs, or has named a successor that has not claimed. */
+export const recoveryObjections = (record: RoleRecord, view: ArbiterView): readonly Objection[] =>
+  unsettled(record, view)
+    .filter((r) => !r.acknowledged && r.kind !== 'other')
+    .filter((r) => isRunning(r) || (successorOf(r) !== undefined && r.kind !== 'intermediate'))
+    .slice(0, 1)
+    .map(({ uid, failed }) => ({
+      because: `recovery ${uid} of ${failed.host} is not settled`,
+      remedy: settleRecovery(uid),
+    }));

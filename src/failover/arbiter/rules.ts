@@ -11,7 +11,7 @@ import type { ElectionInput } from '../election/input.ts';
 import type { ServerReport } from '../role/server-report.ts';
 import type { Advice, RoleInput, WaitDecision } from '../role/types.ts';
 import { beforeOpened, beforeWritable, isQuiet, keepsReadOnly, untilAsked } from './activation.ts';
-import { hasChained, headStartMs, isBarred, isSkipped, isStarting } from './election.ts';
+import { hasChained, headStartMs, isBarred, isSkipped, isStarting, seesReadOnly } from './election.ts';
 import { banOn, trackOrders } from './orders.ts';
 import { reclaim } from './reclaim.ts';
 import { isRunning, recoveryOf, settledNow } from './recoveries.ts';
@@ -40,6 +40,8 @@ interface ArbiterRules {
   banOn(orders: ArbiterOrders | undefined, primary: string | undefined, now: number): string | undefined;
   /** Whether it may only be slow to start, after a power cut of all hosts. */
   isStarting(before: Election | undefined, input: ElectionInput): boolean;
+  /** Whether it sees the server at this address alive and read-only, and so has nothing to recover. */
+  seesReadOnly(input: ElectionInput, address: string | undefined): boolean;
 
   // The choice.
   /** Whether an operator has excluded the server at this address from promotion. */
@@ -108,6 +110,7 @@ export const arbiter: ArbiterRules = {
   trackOrders,
   banOn,
   isStarting,
+  seesReadOnly,
   isBarred,
   isSkipped,
   headStartMs,

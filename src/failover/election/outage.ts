@@ -149,10 +149,11 @@ const isUnderWay = ({ own, peers, service }: ElectionInput, { epoch }: ClaimEntr
     },
   );
 
-/** Orchestrator does not replace a switchover's successor that is lost before it is writable, so the agents always do. */
-const whyNoVote = ({ input, own, top, isOpened }: Seen): string | undefined => {
+/** Orchestrator recovers neither a primary that is alive and read-only, nor a successor that the agents have chosen. */
+const whyNoVote = ({ input, own, top, isOpened, address }: Seen): string | undefined => {
   if (changeOverReport.decode(input.own).awaitsLossless) return notLosslessYet;
-  return own.castsNoVote && (isOpened || top.elected === undefined) ? leftToArbiter : undefined;
+  const isChosen = !isOpened && top.elected !== undefined;
+  return own.castsNoVote && !isChosen && !arbiter.seesReadOnly(input, address) ? leftToArbiter : undefined;
 };
 
 export interface Tracked {

@@ -41,7 +41,7 @@ export const serverReport = declareReport('A replicated database server', {
   elects: z
     .enum(['first', 'backstop'])
     .describe('whether the agents elect at once, or after Orchestrator; absent if this agent takes no part'),
-  castsNoVote: field.flag('this agent leaves a lost primary to Orchestrator, and only performs switchovers'),
+  castsNoVote: field.flag('this agent leaves the replacement of a dead primary to Orchestrator'),
   switchesOver: field.flag(
     'this agent performs switchovers itself, although the cluster has an Orchestrator',
   ),

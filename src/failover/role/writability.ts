@@ -4,11 +4,7 @@
  * only, and pure.
  */
 
-import { activeEpoch } from '../../cluster/record/epochs.ts';
-import type { ArbiterView } from '../../model/arbiter.ts';
-import type { SeenServers, Writability } from '../../model/facts.ts';
-import type { Reading } from '../../model/reading.ts';
-import type { RoleRecord } from '../../model/roles.ts';
+import type { Writability } from '../../model/facts.ts';
 import { serverReport } from './server-report.ts';
 
 export interface WritabilityBy {
@@ -30,21 +26,3 @@ export const trackWritability = (
       return [[service, writability] as const];
     }),
   );
-
-/**
- * The same for Orchestrator's view. A dead server resets its time. So does a new epoch, because Orchestrator sees an activation
- * only some seconds later.
- */
-export const trackServers = (
-  before: SeenServers | undefined,
-  view: Reading<ArbiterView> | undefined,
-  roles: Reading<RoleRecord>,
-  mono: number,
-): SeenServers | undefined => {
-  const epoch = activeEpoch({ roles })?.epoch;
-  if (view?.kind !== 'known' || epoch === undefined) return undefined;
-  const reported = view.value.servers.flatMap(({ alive, address, readOnly }) =>
-    alive ? [[address.host, serverReport.write({ readOnly })] as const] : [],
-  );
-  return { epoch, by: trackWritability(before?.epoch === epoch ? before.by : {}, reported, mono) };
-};

@@ -7,10 +7,10 @@ import { whyUnreadable } from '../../cluster/record/unreadable.ts';
 import { raftReport } from '../../cluster/reports/raft.ts';
 import { newestVoters } from '../../cluster/voters/listed.ts';
 import { known, lastKnown } from '../../model/reading.ts';
-import { rejoinRaft, restoreAccess, settleRecovery } from '../../model/remedies.ts';
+import { rejoinRaft, restoreAccess } from '../../model/remedies.ts';
 import type { RoleRecord, Voter } from '../../model/roles.ts';
 import type { Objection, Place, SwitchoverDecision } from '../../model/switchover.ts';
-import { isRunning, successorOf, unsettled } from '../arbiter/recoveries.ts';
+import { recoveryObjections } from '../arbiter/recoveries.ts';
 import { serverReport, serviceOf } from '../role/server-report.ts';
 import { isTerminated } from '../role/voters.ts';
 import {
@@ -127,20 +127,7 @@ export const moving = (
         remedy: 'wait a minute',
       },
     ];
-  const busy = unsettled(record, view).find(
-    (r) =>
-      !r.acknowledged &&
-      r.kind !== 'other' &&
-      (isRunning(r) || (successorOf(r) !== undefined && r.kind !== 'intermediate')),
-  );
-  return busy === undefined
-    ? []
-    : [
-        {
-          because: `recovery ${busy.uid} of ${busy.failed.host} is not settled`,
-          remedy: settleRecovery(busy.uid),
-        },
-      ];
+  return recoveryObjections(record, view);
 };
 
 /** Without Orchestrator's word, a takeover may have made a silent server writable, and the successor would wait that out. */

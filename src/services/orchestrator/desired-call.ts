@@ -35,7 +35,7 @@ export const call = (
   subject: string,
   path: string,
   because: string,
-  more: Partial<Pick<StepOf<'api.call'>, 'effect' | 'timeoutMs' | 'accept' | 'outlasts'>> = {},
+  more: Partial<Pick<StepOf<'api.call'>, 'effect' | 'timeoutMs' | 'accept'>> = {},
 ): DoWant => ({
   kind: 'do',
   step: {
@@ -48,13 +48,3 @@ export const call = (
     ...more,
   },
 });
-
-/** The downtime reason for a replica that is left out of a takeover. */
-export const leftOut = 'left-out-of-a-takeover';
-
-/**
- * Orchestrator refuses a takeover while a replica of the primary cannot be moved, unless that replica is in downtime (read in its
- * source). The downtime of 3 minutes outlasts a takeover.
- */
-export const leaveOutPath = (host: string, port: number): string =>
-  `begin-downtime/${host}/${port}/hostkeel/${leftOut}/3m`;

@@ -3,7 +3,6 @@
  * stage of its own: this host is healthy without them, and a failed one blocks no other.
  */
 
-import { clusterPause } from '../../cluster/pause.ts';
 import { isReader } from '../../cluster/readers.ts';
 import { activationOf, highestClaim } from '../../cluster/record/epochs.ts';
 import { addressOf, knownVoters, newestVoters } from '../../cluster/voters/listed.ts';
@@ -22,7 +21,6 @@ import { discoveryWants } from './desired-discovery.ts';
 import type { OrchestratorSecrets } from './desired-files.ts';
 import { placementWants, unsettled } from './desired-placement.ts';
 import { recoveriesWants } from './desired-recoveries.ts';
-import { takeoverWants } from './desired-takeover.ts';
 import type { Observed } from './observe.ts';
 import type { Input } from './options.ts';
 import { livesOn } from './orphans.ts';
@@ -141,24 +139,13 @@ const candidates = (input: Input, facts: Facts, observed: Observed, caller: Call
   });
 };
 
-/** Asks for a takeover, or tells of a switchover that needed none. Uses only readings of this pass. */
-const takeover = (input: Input, facts: Facts, observed: Observed, caller: Caller): readonly Want[] => {
+/** Tells Orchestrator of a switchover. Uses only readings of this pass. */
+const discovery = (input: Input, facts: Facts, observed: Observed, caller: Caller): readonly Want[] => {
   const view = arbiter(input, facts, observed);
   const incarnation = lastKnown(facts.members)?.value.incarnation;
-  const top = facts.roles.kind === 'known' ? highestClaim(facts.roles.value) : undefined;
-  const address = primaryAddress(facts);
-  if (view.kind === 'unknown' || incarnation === undefined || top === undefined || address === undefined)
-    return [];
-  const turns = coordination(input, facts, observed);
-  const common = { caller, facts, incarnation, view: view.value };
-  const takeovers = takeoverWants({
-    ...common,
-    cluster: input.config.cluster.name,
-    steady: turns.kind === 'known' && turns.steady,
-    paused: clusterPause(facts.roles, facts.at) !== undefined,
-    primary: { epoch: top.epoch, instance: top.holder.instance, address },
-  });
-  return [...discoveryWants(common), ...takeovers];
+  return view.kind === 'unknown' || incarnation === undefined || facts.roles.kind === 'unknown'
+    ? []
+    : discoveryWants({ caller, facts, incarnation, view: view.value });
 };
 
 /** Uses only readings of this pass, and acts only while the primary is writable and no failover or restart is under way. */
@@ -246,7 +233,7 @@ export const leaderStages = (
     { ...stage('recoveries', (caller) => recoveries(input, facts, observed, caller)), movesRoles: true },
     stage('placement', lead, lead),
     stage('candidates', (caller) => candidates(input, facts, observed, caller)),
-    stage('takeover', (caller) => takeover(input, facts, observed, caller)),
+    stage('discovery', (caller) => discovery(input, facts, observed, caller)),
     stage('voters', (caller) => voters(input, facts, observed, caller)),
     ...(input.config.cluster.readReplicas
       ? [stage('readers', (caller) => readers(input, facts, observed, caller))]

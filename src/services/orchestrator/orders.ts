@@ -1,7 +1,6 @@
 /** An operator's downtime and filters for one server in Orchestrator. The agents' own election obeys them too. Pure. */
 import type { SeenServer } from '../../model/arbiter.ts';
 import type { TopologyInstance } from './api.ts';
-import { leftOut } from './desired-call.ts';
 import { goPatternMatches } from './go-pattern.ts';
 import type { OrchestratorOptions } from './options.ts';
 import { stampMs } from './stamps.ts';
@@ -20,9 +19,9 @@ export const unrecoveredBy = (options: OrchestratorOptions, address: string): st
     : undefined;
 };
 
-/** A recovery puts a dead primary in downtime for a year, and the agents a dead replica before a takeover. */
+/** A recovery puts a dead primary in downtime for a year, and an agent of 0.6.0 a dead replica before a takeover. */
 export const isAutomaticDowntime = (reason: string): boolean =>
-  ['lost-in-recovery', leftOut].includes(reason);
+  ['lost-in-recovery', 'left-out-of-a-takeover'].includes(reason);
 
 export const ordersAbout = (
   options: OrchestratorOptions,

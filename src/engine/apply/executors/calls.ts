@@ -37,11 +37,8 @@ const calling =
       ...(trust && { trust }),
       ...(body === undefined ? {} : { body }),
     };
-    const answer = await http.request(request, within(context, timeoutMs)).catch((error: unknown) => {
-      if (step.outlasts && error instanceof ProviderError && error.fault === 'timeout') return undefined;
-      throw error;
-    });
-    if (answer === undefined || (answer.status >= 200 && answer.status < 300)) return { changed: true };
+    const answer = await http.request(request, within(context, timeoutMs));
+    if (answer.status >= 200 && answer.status < 300) return { changed: true };
     if (means(step, answer)) return { changed: false };
     throw new OperatorError(
       'unavailable',

@@ -4,9 +4,8 @@ import { nameOfVoter, quorumOf } from '../../../cluster/members/digest.ts';
 import { clusterPause, describeClusterPause } from '../../../cluster/pause.ts';
 import { activationOf, clusterStatuses } from '../../../cluster/record/epochs.ts';
 import { newestVoters } from '../../../cluster/voters/listed.ts';
-import { isRunning, successorOf, unsettled } from '../../../failover/arbiter/recoveries.ts';
+import { recoveryObjections } from '../../../failover/arbiter/recoveries.ts';
 import { serverReport } from '../../../failover/role/server-report.ts';
-import { settleRecovery } from '../../../model/remedies.ts';
 import { pauseInForce } from '../../../model/state.ts';
 import type { Objection } from '../../../model/switchover.ts';
 import type { RebuildScope } from './rebuild-scope.ts';
@@ -84,20 +83,7 @@ const isJoiner = ({
 const recoveries = (context: RebuildScope): readonly Objection[] => {
   const { arbiter, rebuild } = context.facts;
   if (arbiter?.kind !== 'known' || (rebuild?.kind !== 'forget' && rebuild?.repairs === true)) return [];
-  const busy = unsettled(context.record, arbiter.value).find(
-    (r) =>
-      !r.acknowledged &&
-      r.kind !== 'other' &&
-      (isRunning(r) || (successorOf(r) !== undefined && r.kind !== 'intermediate')),
-  );
-  return busy === undefined
-    ? []
-    : [
-        {
-          because: `recovery ${busy.uid} of ${busy.failed.host} is not settled`,
-          remedy: settleRecovery(busy.uid),
-        },
-      ];
+  return recoveryObjections(context.record, arbiter.value);
 };
 
 /** The primary must be writable, or read-only only to give a copy, because all data comes from it in the end. */

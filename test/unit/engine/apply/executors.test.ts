@@ -195,11 +195,8 @@ describe('a step', () => {
     expect(await passOf(host, step)).toMatchObject({ changed: true, stages: [{ result: 'completed' }] });
   });
 
-  it('that outlasts its caller is done at its time-out, and any other has failed', async () => {
+  it('that gets no answer has failed', async () => {
     host.http.on(`POST ${url}`, 'silent');
-    expect(await passOf(host, { ...call, outlasts: true })).toMatchObject({
-      stages: [{ result: 'completed' }],
-    });
     expect(await passOf(host, call)).toMatchObject({ stages: [{ result: 'failed' }] });
   });
 

@@ -9,7 +9,7 @@ import type { PeerAnswer } from '../../../../src/model/peer.ts';
 import { known, unknown } from '../../../../src/model/reading.ts';
 import type { RoleRecord } from '../../../../src/model/roles.ts';
 import * as by from '../../../support/builders/mysql.ts';
-import { seen } from '../../../support/builders/role.ts';
+import { arbiter, seen } from '../../../support/builders/role.ts';
 
 const recordOf = (more: Partial<RoleRecord> = {}): RoleRecord =>
   by.record({
@@ -59,6 +59,19 @@ it('nobody votes while commits have yet to become lossless', () => {
     votesAt(telling({ down: true }), () => ({ own: { ...replica, awaitsLossless: true } })),
   ).toBeUndefined();
 });
+
+it.each([
+  ['dead', { alive: false }, undefined],
+  ['alive and writable', { readOnly: false }, undefined],
+  ['alive and read-only', { readOnly: true }, 3],
+])(
+  'with orchestrator-only, a silent primary that Orchestrator sees %s gets a vote: %j, %s',
+  (_, server, second) => {
+    const own = { ...replica, elects: 'backstop', castsNoVote: true };
+    const view = arbiter([], [seen('i-1', undefined, server)]);
+    expect(votesAt(by.silent('i-1'), () => ({ own, arbiter: view }))).toBe(second);
+  },
+);
 
 describe('a replica votes against the primary', () => {
   it.each<[string, PeerAnswer, number]>([

@@ -3,7 +3,6 @@ import { describe, expect, it } from 'vitest';
 import type { PeerStatus } from '../../../../src/model/peer.ts';
 import { known, unknown } from '../../../../src/model/reading.ts';
 import type { TopologyInstance } from '../../../../src/services/orchestrator/api.ts';
-import { leftOut } from '../../../../src/services/orchestrator/desired-call.ts';
 import { stuckMs } from '../../../../src/services/orchestrator/desired-recoveries.ts';
 import { at, callsOf, epoch, follower, type Given, leaderStage } from '../../../support/builders/leader.ts';
 import { lost, recovery, topologyServer as server } from '../../../support/builders/topology.ts';
@@ -225,7 +224,7 @@ describe('a downtime', () => {
   });
 
   it('ends for a replica that was left out of a takeover and is back', () => {
-    const replica = server(1, 2, { ...lost, DowntimeReason: leftOut });
+    const replica = server(1, 2, { ...lost, DowntimeReason: 'left-out-of-a-takeover' });
     expect(calls({ ...back, servers: [replica, server(2, 0, { ReadOnly: false })] })).toEqual([
       'end-downtime/10.0.0.1/3306',
     ]);
