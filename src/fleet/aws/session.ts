@@ -1,8 +1,5 @@
 /** An operator's AWS session: credentials and region as the AWS CLI finds them, and calls that wait out throttling. */
 
-import { readFile } from 'node:fs/promises';
-import { homedir } from 'node:os';
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { backoffMs } from '../../lib/backoff.ts';
 import { messageOf } from '../../lib/message.ts';
@@ -16,45 +13,19 @@ import { isTransient, nameOf, toProviderError } from '../../providers/aws/errors
 import { proxyVariableOf } from '../../providers/aws/proxy.ts';
 import { brief, quoted, safe } from '../text.ts';
 
-/** The AWS CLI's profiles, read only to suggest a remedy when one yields no credentials. The SDK reads them by itself. */
-type Profiles = ReadonlyMap<string, ReadonlyMap<string, string>>;
-
-/** Reads both profile files. In `config` a section is `[profile NAME]`, in `credentials` it is `[NAME]`. */
-const readProfiles = async (env: Environment): Promise<Profiles> => {
-  const home = env['HOME'] || homedir();
-  const files = [
-    [env['AWS_CONFIG_FILE'] || '~/.aws/config', /^\[\s*(?:profile\s+|(?=default\s*\]))["']?(.+?)["']?\s*\]/],
-    [env['AWS_SHARED_CREDENTIALS_FILE'] || '~/.aws/credentials', /^\[\s*(.+?)\s*\]/],
-  ] as const;
-  const profiles = new Map<string, Map<string, string>>();
-  for (const [file, header] of files) {
-    const text = await readFile(file.startsWith('~/') ? join(home, file.slice(2)) : file, 'utf8').catch(
-      () => '',
-    );
-    for (const section of text.trim().split(/^[ \t]*(?=\[)/m)) {
-      const name = header.exec(section)?.[1];
-      if (name === undefined) continue;
-      const settings = profiles.get(name) ?? new Map<string, string>();
-      for (const [, key = '', value = ''] of section.matchAll(
-        /^[ \t]*(\w+)[ \t]*=[ \t]*(.*?)(?:[ \t]+[#;].*)?[ \t]*$/gm,
-      ))
-        settings.set(key, value);
-      profiles.set(name, settings);
-    }
-  }
-  return profiles;
-};
+/** The AWS CLI's profiles, as the SDK reads them. */
+type Profiles = ReadonlyMap<string, { readonly [key: string]: string | undefined }>;
 
 /** The profile at the end of a chain of roles: only that one can be logged in to. */
 const sourceOf = (profiles: Profiles, name: string, seen: readonly string[] = []): string => {
-  const source = profiles.get(name)?.get('source_profile');
+  const source = profiles.get(name)?.['source_profile'];
   return source === undefined || seen.includes(source) ? name : sourceOf(profiles, source, [...seen, name]);
 };
 
 /** How a profile gets credentials again. */
 const loginFor = (profiles: Profiles, name: string): string => {
   const source = sourceOf(profiles, name);
-  const has = (key: string): boolean => profiles.get(source)?.has(key) === true;
+  const has = (key: string): boolean => profiles.get(source)?.[key] !== undefined;
   const profile = safe(/^[\w.@+-]+$/.test(source) ? source : quoted(source));
   if (has('sso_session') || has('sso_start_url')) return `aws sso login --profile ${profile}`;
   if (has('credential_process'))
@@ -149,7 +120,7 @@ export const openSession = async (request: AwsSessionRequest) => {
   const { env, signal } = request;
   const sdk = await import('../../providers/aws/clients/fleet.ts');
   const identity = identityOf(request);
-  const profiles = await readProfiles(env);
+  const profiles = new Map(Object.entries(await sdk.parseKnownFiles({})));
   needProfile(profiles, identity.profile);
   const login =
     identity.credentials === undefined

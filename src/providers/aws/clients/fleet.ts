@@ -16,3 +16,4 @@ export {
   TerminateSessionCommand,
 } from '@aws-sdk/client-ssm';
 export { GetCallerIdentityCommand, STSClient } from '@aws-sdk/client-sts';
+export { parseKnownFiles } from '@smithy/core/config';
