@@ -89,7 +89,7 @@ hold_recovery() {
           return 4
         fi
         ;;
-      */brief | failover/firm | takeover/takeover) ((now < until)) || return 0 ;;
+      */brief | failover/firm) ((now < until)) || return 0 ;;
       *) return 0 ;;
     esac
     read -r -t 0.02 -u "$never"

@@ -1,5 +1,6 @@
 /** Records a command that changes state for `agent events`: who asked, for what, and how it ended. */
 
+import { attempt } from '../lib/attempt.ts';
 import { existsSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { eventPlaces, spoolEvent } from '../host/events/spool.ts';
@@ -21,13 +22,7 @@ const loginUser = (): string | undefined => {
   return accounts.map((line) => line.split(':')).find((fields) => fields[2] === uid)?.[0] ?? `uid ${uid}`;
 };
 
-const ownUser = (): string => {
-  try {
-    return userInfo().username;
-  } catch {
-    return `uid ${process.getuid?.()}`;
-  }
-};
+const ownUser = (): string => attempt(() => userInfo().username) ?? `uid ${process.getuid?.()}`;
 
 /** Who asked. It is the caller's own word, since root can set any variable. */
 export const callerOf = ({ env }: Pick<CommandContext, 'env'>): string =>

@@ -1,6 +1,6 @@
 /** IPv4 networks. */
 
-const numberOf = (address: string): number =>
+export const numberOf = (address: string): number =>
   address.split('.').reduce((sum, part) => sum * 256 + Number(part), 0);
 
 /** `network`: such as 10.0.0.0/16. */

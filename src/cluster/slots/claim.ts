@@ -1,4 +1,5 @@
 /** Helpers for claiming a slot, a server's number in an ensemble, and the conditions for a claim. Pure. */
+import { wait } from '../../model/wait.ts';
 import type { Member } from '../../model/membership.ts';
 import type { RoleRecord, SlotEntry, VotersEntry } from '../../model/roles.ts';
 import { quorumOf } from '../members/digest.ts';
@@ -19,17 +20,6 @@ export const refuse = (because: string, remedy: string, superseded = false): Slo
   superseded,
   because,
   remedy,
-});
-
-export const wait = (
-  until: string,
-  whom: readonly string[],
-  because: string,
-): Extract<SlotDecision, { kind: 'wait' }> => ({
-  kind: 'wait',
-  until,
-  for: whom,
-  because,
 });
 
 export const claim = (

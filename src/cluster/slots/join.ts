@@ -2,7 +2,8 @@
 import type { MemberList } from '../../model/membership.ts';
 import type { SlotEntry } from '../../model/roles.ts';
 import { countedMembers, quorumOf } from '../members/digest.ts';
-import { claim, countedSlots, isGone, nameOfSlot, refuse, slotCount, takeOver, wait } from './claim.ts';
+import { claim, countedSlots, isGone, nameOfSlot, refuse, slotCount, takeOver } from './claim.ts';
+import { wait } from '../../model/wait.ts';
 import type { SlotDecision, SlotView } from './view.ts';
 
 const startOverRemedy =

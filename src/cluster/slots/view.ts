@@ -1,4 +1,5 @@
 /** The input and the possible results of choosing a host's slot, which is its server's number in an ensemble. */
+import { type Wait } from '../../model/wait.ts';
 import type { MemberList } from '../../model/membership.ts';
 import type { Reading } from '../../model/reading.ts';
 import type { RoleRecord, SlotEntry, VotersEntry } from '../../model/roles.ts';
@@ -50,14 +51,10 @@ export interface SlotView {
 export type SlotDecision =
   | { readonly kind: 'held'; readonly entry: SlotEntry }
   | { readonly kind: 'claim'; readonly entry: SlotEntry; readonly because: string }
-  | {
-      readonly kind: 'wait';
-      readonly until: string;
-      readonly for: readonly string[];
-      readonly because: string;
+  | (Wait & {
       /** This host has no part in the ensemble yet, which is complete without it. */
       readonly idle?: true;
-    }
+    })
   /** `superseded`: another host holds the slot now, so the server here must stop. */
   | {
       readonly kind: 'refuse';

@@ -1,4 +1,5 @@
 /** The input and the possible results of planning a change of the voters, and which new hosts are ready to join them. Pure. */
+import { type Wait } from '../../model/wait.ts';
 import type { Member, MemberList } from '../../model/membership.ts';
 import type { Reading } from '../../model/reading.ts';
 import type { Voter, VotersEntry } from '../../model/roles.ts';
@@ -43,12 +44,7 @@ export type MembershipChange =
       readonly voter: Voter;
       readonly because: string;
     }
-  | {
-      readonly kind: 'wait';
-      readonly until: string;
-      readonly for: readonly string[];
-      readonly because: string;
-    }
+  | Wait
   | { readonly kind: 'refuse'; readonly because: string; readonly remedy: string };
 
 export interface VoterGroups {
@@ -82,13 +78,6 @@ export const classifyVoters = (
   const living = voters.filter((v) => alive.has(`${v.instance} ${v.address}`) && !gone.includes(v));
   return { voters, peers, members, living, gone, leaving, held, whole, expected, settled, replacement };
 };
-
-export const wait = (until: string, whom: readonly string[], because: string): MembershipChange => ({
-  kind: 'wait',
-  until,
-  for: whom,
-  because,
-});
 
 interface Listed {
   readonly voters: readonly Voter[];

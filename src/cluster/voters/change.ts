@@ -11,15 +11,8 @@
  */
 import type { Voter } from '../../model/roles.ts';
 import { nameOf, nameOfVoter, quorumOf } from '../members/digest.ts';
-import {
-  classifyVoters,
-  joinersOf,
-  type MembershipChange,
-  type MembershipView,
-  readyOf,
-  type VoterGroups,
-  wait,
-} from './change-view.ts';
+import { classifyVoters, joinersOf, type MembershipChange, type MembershipView, readyOf, type VoterGroups } from './change-view.ts';
+import { wait } from '../../model/wait.ts';
 import type { PendingVoterList } from './in-effect.ts';
 
 const manual =

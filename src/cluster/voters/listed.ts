@@ -1,5 +1,6 @@
 /** Looks up the voters in the role store. Once a list exists there, no host creates another first list. */
 
+import { type Wait } from '../../model/wait.ts';
 import type { Exit } from '../../model/errors.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { Identity } from '../../model/membership.ts';
@@ -11,14 +12,10 @@ import { whyUnreadable } from '../record/unreadable.ts';
 export type VotersDecision =
   | { readonly kind: 'agreed'; readonly entry: VotersEntry }
   | { readonly kind: 'claim'; readonly key: string; readonly value: string; readonly because: string }
-  | {
-      readonly kind: 'wait';
-      readonly until: string;
-      readonly for: readonly string[];
-      readonly because: string;
+  | (Wait & {
       /** The cluster's current list. This host is not on it, and may replicate from the primary meanwhile. */
       readonly joins?: VotersEntry;
-    }
+    })
   | { readonly kind: 'refuse'; readonly because: string; readonly remedy: string; readonly exit: Exit };
 
 /** The list with the highest number. */

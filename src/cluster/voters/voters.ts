@@ -4,6 +4,7 @@
  * the newest list waits to be admitted, because a joiner with a full list of its own would form a second cluster.
  */
 
+import { wait } from '../../model/wait.ts';
 import type { AgentConfig } from '../../model/config.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { Identity, Member, MemberList } from '../../model/membership.ts';
@@ -26,13 +27,6 @@ export type PickVoters = (
 
 /** The delay between the hosts' attempts to claim, so that they normally do not race for the entry; ms. */
 const claimStaggerMs = 5_000;
-
-const wait = (until: string, whom: readonly string[], because: string): VotersDecision => ({
-  kind: 'wait',
-  until,
-  for: whom,
-  because,
-});
 
 const ipv4 = /^(?:(?:25[0-5]|2[0-4]\d|1?\d?\d)(?:\.(?!$)|$)){4}$/;
 

@@ -19,11 +19,10 @@ import type { Gtids } from '../role/types.ts';
 
 /**
  * What the hook does. `go`: returns. `brief`: waits for another value, at most 10 s in all. `firm`: like `brief`, but a takeover
- * waits 20 s and is then aborted. `hold`: waits without a limit, but in a takeover like `firm`. `takeover`: like `brief` in a
- * takeover, else like `go`. `behind`: like `firm` in a takeover, else like `go`. `alive`: waits like `firm`,
- * and then aborts a failover too. `abort`: ends the recovery.
+ * waits 20 s and is then aborted. `hold`: waits without a limit, but in a takeover like `firm`. `behind`: like `firm` in a
+ * takeover, else like `go`. `alive`: waits like `firm`, and then aborts a failover too. `abort`: ends the recovery.
  */
-export type Hold = 'go' | 'brief' | 'firm' | 'hold' | 'takeover' | 'behind' | 'alive' | 'abort';
+export type Hold = 'go' | 'brief' | 'firm' | 'hold' | 'behind' | 'alive' | 'abort';
 
 export interface HoldInput {
   readonly opened: ClaimEntry;
@@ -33,8 +32,6 @@ export interface HoldInput {
   readonly replaced?: string | undefined;
   /** The agents elect when Orchestrator does not, so an aborted recovery leaves no dead primary in place. */
   readonly elects?: boolean;
-  /** This agent performs switchovers itself. Then every recovery waits for it, in an async epoch too. */
-  readonly switchesOver?: boolean;
   /** The agents are ordered to move this epoch's primary. */
   readonly isOrdered?: boolean;
   /** The cluster's outage, as this agent sees it. */
@@ -115,12 +112,11 @@ export const holdLines = (
   recoveries: readonly SeenRecovery[],
   isSettled: (recovery: SeenRecovery) => boolean,
 ): readonly (readonly [subject: string, hold: Hold])[] => {
-  const { opened, address, standings, switchesOver, isOrdered, outage } = input;
+  const { opened, address, standings, isOrdered, outage } = input;
   const agentsElect = outage?.epoch === opened.epoch && outage.skipsArbiter === true;
   const hasResigned = isOrdered === true && standings.primary?.readOnly === true;
   const replaced = [...new Set([input.replaced ?? [], hasResigned ? address : []].flat())];
-  const isAwaited = switchesOver === true || isRelayed(opened, standings);
-  const unseen = opened.lossless !== undefined ? 'hold' : isAwaited ? 'brief' : 'takeover';
+  const unseen = opened.lossless !== undefined ? 'hold' : 'brief';
   const unended = recoveries.filter(({ endedAt }) => endedAt === undefined);
   return [
     ...unended.flatMap((recovery) => {

@@ -1,5 +1,6 @@
 /** The input and the possible results of a decision about a server's role. */
 
+import { type Wait } from '../../model/wait.ts';
 import type { RecordEntry } from '../../cluster/record/entries.ts';
 import type { VotersDecision } from '../../cluster/voters/listed.ts';
 import type { ArbiterView } from '../../model/arbiter.ts';
@@ -162,11 +163,7 @@ export interface RoleInput {
   readonly durability?: OwnDurability;
 }
 
-export interface WaitDecision {
-  readonly kind: 'wait';
-  readonly until: string;
-  readonly for: readonly string[];
-  readonly because: string;
+export interface WaitDecision extends Wait {
   /** The monotonic instant at which the wait may end, ms. */
   readonly due?: number;
 }
@@ -250,9 +247,4 @@ export interface Claim {
 /** What the arbiter has a host do: wait, or claim the next epoch. */
 export type Advice = WaitDecision | { readonly kind: 'claim'; readonly claim: Claim };
 
-export const wait = (until: string, whom: readonly string[], because: string): WaitDecision => ({
-  kind: 'wait',
-  until,
-  for: whom,
-  because,
-});
+export { wait } from '../../model/wait.ts';

@@ -1,11 +1,11 @@
 /** Implements `Roots` on EC2 and Auto Scaling. */
 
+import { undefinedOn } from '../../providers/aws/errors.ts';
 import { randomUUID } from 'node:crypto';
 import type { AutoScalingGroup } from '@aws-sdk/client-auto-scaling';
 import { allPages } from '../../providers/aws/pages.ts';
 import type { Roots } from '../port.ts';
 import { imageOf, pairsOf } from './described.ts';
-import { unless } from './run-command.ts';
 import type { Session } from './session.ts';
 
 const endedRefreshes = ['Successful', 'Failed', 'Cancelled', 'RollbackFailed', 'RollbackSuccessful'];
@@ -109,7 +109,7 @@ export const openRoots = async ({ settings, call, region }: Session): Promise<Ro
     async rehearse(InstanceId, ImageId) {
       const asked = { InstanceId, ImageId, DeleteReplacedRootVolume: true, DryRun: true };
       await call('ec2:CreateReplaceRootVolumeTask', () =>
-        ec2.send(new sdk.CreateReplaceRootVolumeTaskCommand(asked)).catch(unless('DryRunOperation')),
+        ec2.send(new sdk.CreateReplaceRootVolumeTaskCommand(asked)).catch(undefinedOn('DryRunOperation')),
       );
     },
     async newestTask(id) {

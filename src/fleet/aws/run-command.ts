@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { batches } from '../../lib/batches.ts';
 import { ProviderError } from '../../model/errors.ts';
-import { nameOf } from '../../providers/aws/errors.ts';
+import { nameOf, undefinedOn } from '../../providers/aws/errors.ts';
 import { allPages } from '../../providers/aws/pages.ts';
 import type { Cloud, Invocation } from '../port.ts';
 import type { Session } from './session.ts';
@@ -22,12 +22,6 @@ export const stateOf = (status: string, detail: string): Invocation['state'] => 
   if (status === 'Cancelled') return 'cancelled';
   return status === 'Success' || status === 'Failed' ? 'ended' : 'running';
 };
-
-export const unless =
-  (...names: readonly string[]) =>
-  (error: unknown): undefined => {
-    if (!names.includes(nameOf(error))) throw error;
-  };
 
 const explainDocument =
   (name: string) =>
@@ -88,7 +82,7 @@ export const runCommand = ({ sdk, settings, call }: Session): RunCommand => {
           ssm
             .send(asked)
             .catch(explainDocument(document))
-            .catch(unless('InvalidInstanceId', 'UnsupportedPlatformType')),
+            .catch(undefinedOn('InvalidInstanceId', 'UnsupportedPlatformType')),
         )
       )?.Command?.CommandId;
     },
@@ -102,7 +96,7 @@ export const runCommand = ({ sdk, settings, call }: Session): RunCommand => {
         });
         // A command that was just sent may not be known yet.
         const page = await call('ssm:ListCommandInvocations', () =>
-          ssm.send(asked).catch(unless('InvalidCommandId')),
+          ssm.send(asked).catch(undefinedOn('InvalidCommandId')),
         );
         const items = (page?.CommandInvocations ?? []).map(
           ({ InstanceId = '', Status = '', StatusDetails = Status, CommandPlugins }) => ({
@@ -120,7 +114,7 @@ export const runCommand = ({ sdk, settings, call }: Session): RunCommand => {
       const ask = () => ssm.send(new sdk.GetCommandInvocationCommand({ CommandId, InstanceId }));
       for (let attempt = 1; ; attempt += 1) {
         const found = await call('ssm:GetCommandInvocation', () =>
-          attempt < 10 ? ask().catch(unless('InvocationDoesNotExist')) : ask(),
+          attempt < 10 ? ask().catch(undefinedOn('InvocationDoesNotExist')) : ask(),
         );
         if (found !== undefined)
           return { stdout: found.StandardOutputContent ?? '', stderr: found.StandardErrorContent ?? '' };

@@ -1,11 +1,6 @@
 /** Reads a small file whose absence is no error, without the thread pool. */
+import { attempt } from '../../lib/attempt.ts';
 import { readFileSync } from 'node:fs';
 
 /** Empty if the file cannot be read. */
-export const textOrEmpty = (path: string): string => {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    return '';
-  }
-};
+export const textOrEmpty = (path: string): string => attempt(() => readFileSync(path, 'utf8')) ?? '';

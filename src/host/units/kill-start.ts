@@ -2,23 +2,16 @@
  * Signals one start of a unit without systemd's answer and without a new process, either of which may take seconds on a busy host.
  * It reads only memory file systems, and synchronously, because a stalled disk can occupy all of Node's file threads.
  */
+import { attempt } from '../../lib/attempt.ts';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
-
-const orNothing = <T>(read: () => T): T | undefined => {
-  try {
-    return read();
-  } catch {
-    return undefined;
-  }
-};
 
 /** Whether this invocation of the unit runs. systemd keeps the link for its journal; false also where there is none. */
 export const isStartRunning = (unit: string, invocation: string, root = ''): boolean =>
-  orNothing(() => readlinkSync(`${root}/run/systemd/units/invocation:${unit}`)) === invocation;
+  attempt(() => readlinkSync(`${root}/run/systemd/units/invocation:${unit}`)) === invocation;
 
 /** By hierarchy. */
 const cgroupsOf = (pid: string, root: string): ReadonlyMap<string, string> => {
-  const text = orNothing(() => readFileSync(`${root}/proc/${pid}/cgroup`, 'utf8')) ?? '';
+  const text = attempt(() => readFileSync(`${root}/proc/${pid}/cgroup`, 'utf8')) ?? '';
   return new Map(
     [...text.matchAll(/^(\d+:[^:\n]*):(.*)$/gm)].map(([, hierarchy = '', path = '']) => [hierarchy, path]),
   );
@@ -38,7 +31,7 @@ export const processesOf = (unit: string, root = ''): readonly number[] => {
     const below = path?.startsWith(`${top}/`) ? path.slice(top.length + 1).split('/') : [];
     return below.find((name) => !name.endsWith('.slice')) === unit;
   };
-  const entries = orNothing(() => readdirSync(`${root}/proc`)) ?? [];
+  const entries = attempt(() => readdirSync(`${root}/proc`)) ?? [];
   return entries.filter((name) => /^\d+$/.test(name) && isOfUnit(name)).map(Number);
 };
 
@@ -46,17 +39,17 @@ export const processesOf = (unit: string, root = ''): readonly number[] => {
 export const killStart = (unit: string, invocation: string, root = ''): boolean => {
   const pids = processesOf(unit, root);
   if (!isStartRunning(unit, invocation, root)) return false;
-  return pids.map((pid) => orNothing(() => process.kill(pid, 'SIGKILL'))).includes(true);
+  return pids.map((pid) => attempt(() => process.kill(pid, 'SIGKILL'))).includes(true);
 };
 
 /** Sends SIGTERM to those of the processes that still belong to the unit. */
 export const terminateIn = (unit: string, pids: readonly number[]): void => {
-  for (const pid of processesOf(unit)) if (pids.includes(pid)) orNothing(() => process.kill(pid, 'SIGTERM'));
+  for (const pid of processesOf(unit)) if (pids.includes(pid)) attempt(() => process.kill(pid, 'SIGTERM'));
 };
 
 /** The 22nd field. The second is the program's name, which may have spaces. */
 const startTimeOf = (pid: number, root: string): number => {
-  const stat = orNothing(() => readFileSync(`${root}/proc/${pid}/stat`, 'utf8')) ?? '';
+  const stat = attempt(() => readFileSync(`${root}/proc/${pid}/stat`, 'utf8')) ?? '';
   return Number(stat.slice(stat.lastIndexOf(')')).split(' ')[20] ?? Number.POSITIVE_INFINITY);
 };
 
@@ -66,5 +59,5 @@ export const signalStart = (unit: string, invocation: string, signal: NodeJS.Sig
     .map((pid) => ({ pid, started: startTimeOf(pid, root) }))
     .toSorted((a, b) => a.started - b.started);
   if (main === undefined || !isStartRunning(unit, invocation, root)) return false;
-  return orNothing(() => process.kill(main.pid, signal)) === true;
+  return attempt(() => process.kill(main.pid, signal)) === true;
 };

@@ -1,15 +1,8 @@
 /** Detects which files of `agent up` changed since it read them. Another process lacks its options and environment to load them. */
+import { attempt } from '../../lib/attempt.ts';
 import { readdirSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import type { ByName } from '../../model/in-force.ts';
-
-const attempt = <T>(read: () => T): T | undefined => {
-  try {
-    return read();
-  } catch {
-    return undefined;
-  }
-};
 
 /** When each of `paths` and of the fragments beside `file` last changed. Empty for one that is absent or cannot be reached. */
 export const stampsOf = (file: string, paths: readonly string[]): ByName => {

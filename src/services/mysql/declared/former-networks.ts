@@ -2,11 +2,9 @@
  * Which accounts are locked after their network has left a user's `allow`. They are not dropped, because a view, trigger, routine
  * or event may name one as its definer. A server tries only the first account that matches a client, even a locked one. Pure.
  */
+import { numberOf } from '../../../lib/network.ts';
 import type { Catalog } from './catalog.ts';
 import type { User } from './options.ts';
-
-const numberOf = (address: string): number =>
-  address.split('.').reduce((sum, part) => sum * 256 + Number(part), 0);
 
 /** The first and the last address of an account's host, in a form that the agent writes. */
 const rangeOf = (host: string): readonly [first: number, last: number] => {

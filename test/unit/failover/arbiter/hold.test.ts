@@ -68,9 +68,6 @@ describe('a recovery where the agents elect', () => {
       expect(lines({ ...primary(false), record }, running, '', { elects: true })[0]).toEqual(['r1', 'alive']);
   });
 
-  it('waits for the agent in an async epoch of a new cluster', () => {
-    expect(lines({ record: asynchronous }, [], '', { switchesOver: true })).toEqual([[address, 'brief']]);
-  });
 
   it('is aborted while the primary is read-only for their switchover, but not once it is lost', () => {
     const ordered = { elects: true, isOrdered: true };
@@ -121,10 +118,7 @@ describe('a takeover', () => {
 describe("the hook's file", () => {
   it('ends with a line for the primary’s recoveries that the agent has not seen yet', () => {
     expect(lines({}, [])).toEqual([[address, 'hold']]);
-    expect(lines({ record: asynchronous }, [])).toEqual([[address, 'takeover']]);
-    expect(lines({ record: asynchronous, own: report({ wanted: 'semi-sync' }) }, [])).toEqual([
-      [address, 'brief'],
-    ]);
+    expect(lines({ record: asynchronous }, [])).toEqual([[address, 'brief']]);
   });
 
   it('aborts a recovery that was acknowledged, or that an epoch has settled', () => {

@@ -41,7 +41,6 @@ const hook = (kind: 'failover' | 'takeover', files: { readonly [second: number]:
 describe('the hook before a failover', () => {
   it.each([
     ['failover', 'go', 0, 1],
-    ['failover', 'takeover', 0, 1],
     ['failover', 'behind', 0, 1],
     ['failover', 'brief', 0, 10],
     ['failover', 'firm', 0, 10],
@@ -49,7 +48,6 @@ describe('the hook before a failover', () => {
     ['failover', 'alive', 4, 10],
     ['failover', 'abort', 4, 1],
     ['takeover', 'go', 0, 1],
-    ['takeover', 'takeover', 0, 10],
     ['takeover', 'brief', 0, 10],
     ['takeover', 'firm', 4, 20],
     ['takeover', 'behind', 4, 20],

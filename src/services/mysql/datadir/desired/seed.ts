@@ -4,6 +4,7 @@
  * requires a copy never starts blank. Pure.
  */
 
+import { type Wait, wait } from '../../../../model/wait.ts';
 import { knownClaim } from '../../../../cluster/record/epochs.ts';
 import { orderInForce } from '../../../../failover/upgrade/order.ts';
 import type { Facts } from '../../../../model/facts.ts';
@@ -30,12 +31,7 @@ export type Seed =
   /** This cluster's newest backup, which is tried before a copy (joining.ts). */
   | { readonly kind: 'backup'; readonly because: string }
   | { readonly kind: 'copy'; readonly from: Omit<SeedPeer, 'report'>; readonly because: string }
-  | {
-      readonly kind: 'wait';
-      readonly until: string;
-      readonly for: readonly string[];
-      readonly because: string;
-    };
+  | Wait;
 
 export interface SeedInput {
   /** The instance that the record names; undefined while the cluster never had a primary. */
@@ -51,13 +47,6 @@ export interface SeedInput {
   readonly upgrade?: UpgradeOrder | undefined;
   readonly copy?: RequiredCopy | undefined;
 }
-
-const wait = (until: string, whom: readonly string[], because: string): Seed => ({
-  kind: 'wait',
-  until,
-  for: whom,
-  because,
-});
 
 const lagOf = ({ report }: SeedPeer): number | undefined =>
   report?.replicatesFrom === undefined ? undefined : report.lagSeconds;

@@ -41,7 +41,6 @@ const contentOf = (service: string, facts: Facts, observed: Observed): string | 
     address,
     replaced: former && at(former),
     elects: facts.election !== undefined && !own.castsNoVote,
-    switchesOver: own.switchesOver,
     isOrdered: ordersIn(facts).some(({ epoch }) => epoch === opened.epoch),
     outage: facts.election?.outage,
     standings,

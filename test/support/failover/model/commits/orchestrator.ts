@@ -32,7 +32,7 @@ export type Failing = 'is silent' | 'does nothing' | 'never ends a recovery' | '
 const blockMs = 300_000;
 
 const inTakeover = (word: Hold): Hold =>
-  word === 'hold' || word === 'behind' || word === 'alive' ? 'firm' : word === 'takeover' ? 'brief' : word;
+  word === 'hold' || word === 'behind' || word === 'alive' ? 'firm' : word;
 
 export class Orchestrator extends Arbiter {
   readonly #world: CommitWorld;
@@ -74,7 +74,7 @@ export class Orchestrator extends Arbiter {
       const [, found = unnamed] = on.db.hold.find(([subject]) => subjects.includes(subject)) ?? [];
       const word = kind === 'takeover' ? inTakeover(found) : found;
       if (word === 'abort') return false;
-      if (word === 'go' || word === 'takeover' || word === 'behind') break;
+      if (word === 'go' || word === 'behind') break;
       if (word === 'alive' && this.#world.now >= until) return false;
       const aborts = word === 'firm' && kind === 'takeover';
       if (word !== 'hold' && this.#world.now >= until + (aborts ? 10_000 : 0)) return !aborts;
