@@ -1,11 +1,11 @@
 /** Records a command that changes state for `agent events`: who asked, for what, and how it ended. */
 
-import { attempt } from '../lib/attempt.ts';
 import { existsSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { eventPlaces, spoolEvent } from '../host/events/spool.ts';
 import { codeOf } from '../host/files/errors.ts';
 import { textOrEmpty } from '../host/files/text.ts';
+import { attempt } from '../lib/attempt.ts';
 import { messageOf } from '../lib/message.ts';
 import { shellWord } from '../lib/shell.ts';
 import { type Exit, exitCodes, WrongHost } from '../model/errors.ts';

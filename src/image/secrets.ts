@@ -79,7 +79,8 @@ const hasPassword = (path: string, text: string): boolean => {
 const purposes = ['orchestrator', 'orchestrator-api', 'replication', 'monitor', 'peer', 'pulsar-client'];
 
 /** Whether the agent would accept the text as its secret. Such keys name only a purpose, and do not say "password". */
-const isBundle = (text: string): boolean => attempt(() => purposes.some((purpose) => purpose in parseBundle(text, '', '').credentials)) ?? false;
+const isBundle = (text: string): boolean =>
+  attempt(() => purposes.some((purpose) => purpose in parseBundle(text, '', '').credentials)) ?? false;
 
 /** Returns each kind of secret that the text holds, the most specific first. Never the secret itself. */
 export const secretsIn = (path: string, text: string): readonly FoundSecret[] => {

@@ -1,7 +1,8 @@
 /** Helpers for claiming a slot, a server's number in an ensemble, and the conditions for a claim. Pure. */
-import { wait } from '../../model/wait.ts';
+
 import type { Member } from '../../model/membership.ts';
 import type { RoleRecord, SlotEntry, VotersEntry } from '../../model/roles.ts';
+import { wait } from '../../model/wait.ts';
 import { quorumOf } from '../members/digest.ts';
 import type { SlotDecision, SlotView } from './view.ts';
 

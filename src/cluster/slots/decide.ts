@@ -10,10 +10,10 @@
 
 import { lastKnown } from '../../model/reading.ts';
 import { type RoleRecord, roleKeys, type SlotEntry } from '../../model/roles.ts';
+import { wait } from '../../model/wait.ts';
 import { whyUnreadable } from '../record/unreadable.ts';
 import { assignmentProblem } from './assigned.ts';
 import { claim, holdersOf, isGone, nameOfSlot, refuse, slotCount, takeOver } from './claim.ts';
-import { wait } from '../../model/wait.ts';
 import { join } from './join.ts';
 import type { SlotDecision, SlotView } from './view.ts';
 

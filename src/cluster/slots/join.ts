@@ -1,9 +1,9 @@
 /** Chooses a slot for a host that never had one: a lost server's slot, or a new one if the ensemble grows. Pure. */
 import type { MemberList } from '../../model/membership.ts';
 import type { SlotEntry } from '../../model/roles.ts';
+import { wait } from '../../model/wait.ts';
 import { countedMembers, quorumOf } from '../members/digest.ts';
 import { claim, countedSlots, isGone, nameOfSlot, refuse, slotCount, takeOver } from './claim.ts';
-import { wait } from '../../model/wait.ts';
 import type { SlotDecision, SlotView } from './view.ts';
 
 const startOverRemedy =

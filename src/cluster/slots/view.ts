@@ -1,9 +1,10 @@
 /** The input and the possible results of choosing a host's slot, which is its server's number in an ensemble. */
-import { type Wait } from '../../model/wait.ts';
+
 import type { MemberList } from '../../model/membership.ts';
 import type { Reading } from '../../model/reading.ts';
 import type { RoleRecord, SlotEntry, VotersEntry } from '../../model/roles.ts';
 import type { Instant } from '../../model/time.ts';
+import { type Wait } from '../../model/wait.ts';
 
 /** The marker on a host's data volume. It is written before a claim is sent, so a stale reading cannot mislead it. */
 export interface SlotVolume {

@@ -1,8 +1,9 @@
 /** The input and the possible results of planning a change of the voters, and which new hosts are ready to join them. Pure. */
-import { type Wait } from '../../model/wait.ts';
+
 import type { Member, MemberList } from '../../model/membership.ts';
 import type { Reading } from '../../model/reading.ts';
 import type { Voter, VotersEntry } from '../../model/roles.ts';
+import { type Wait } from '../../model/wait.ts';
 import { countedMembers } from '../members/digest.ts';
 import type { PendingVoterList } from './in-effect.ts';
 

@@ -10,9 +10,16 @@
  *  4. An unfinished change is finished before another begins. No list is created before the previous one is in effect.
  */
 import type { Voter } from '../../model/roles.ts';
-import { nameOf, nameOfVoter, quorumOf } from '../members/digest.ts';
-import { classifyVoters, joinersOf, type MembershipChange, type MembershipView, readyOf, type VoterGroups } from './change-view.ts';
 import { wait } from '../../model/wait.ts';
+import { nameOf, nameOfVoter, quorumOf } from '../members/digest.ts';
+import {
+  classifyVoters,
+  joinersOf,
+  type MembershipChange,
+  type MembershipView,
+  readyOf,
+  type VoterGroups,
+} from './change-view.ts';
 import type { PendingVoterList } from './in-effect.ts';
 
 const manual =

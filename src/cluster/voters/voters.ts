@@ -4,12 +4,12 @@
  * the newest list waits to be admitted, because a joiner with a full list of its own would form a second cluster.
  */
 
-import { wait } from '../../model/wait.ts';
 import type { AgentConfig } from '../../model/config.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { Identity, Member, MemberList } from '../../model/membership.ts';
 import type { PeerAnswer } from '../../model/peer.ts';
 import { roleKeys, type VotersEntry } from '../../model/roles.ts';
+import { wait } from '../../model/wait.ts';
 import { countedMembers, digest, nameOf, quorumOf } from '../members/digest.ts';
 import { expectedMembers } from '../members/expected.ts';
 import { spreadOverZones } from '../readers.ts';

@@ -1,6 +1,5 @@
 /** The input and the possible results of a decision about a server's role. */
 
-import { type Wait } from '../../model/wait.ts';
 import type { RecordEntry } from '../../cluster/record/entries.ts';
 import type { VotersDecision } from '../../cluster/voters/listed.ts';
 import type { ArbiterView } from '../../model/arbiter.ts';
@@ -14,6 +13,7 @@ import type { Reading } from '../../model/reading.ts';
 import type { ServiceReports } from '../../model/report.ts';
 import type { ClaimEntry, Holder, Origin, RoleRecord, Voter } from '../../model/roles.ts';
 import type { Instant } from '../../model/time.ts';
+import { type Wait } from '../../model/wait.ts';
 import type { InSyncReport } from '../in-sync/set.ts';
 import type { DurabilityOption } from '../lossless/origin.ts';
 import type { DurabilityReport } from '../lossless/report.ts';

@@ -1,8 +1,8 @@
 /** Implements `Roots` on EC2 and Auto Scaling. */
 
-import { undefinedOn } from '../../providers/aws/errors.ts';
 import { randomUUID } from 'node:crypto';
 import type { AutoScalingGroup } from '@aws-sdk/client-auto-scaling';
+import { undefinedOn } from '../../providers/aws/errors.ts';
 import { allPages } from '../../providers/aws/pages.ts';
 import type { Roots } from '../port.ts';
 import { imageOf, pairsOf } from './described.ts';

@@ -2,8 +2,9 @@
  * Signals one start of a unit without systemd's answer and without a new process, either of which may take seconds on a busy host.
  * It reads only memory file systems, and synchronously, because a stalled disk can occupy all of Node's file threads.
  */
-import { attempt } from '../../lib/attempt.ts';
+
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { attempt } from '../../lib/attempt.ts';
 
 /** Whether this invocation of the unit runs. systemd keeps the link for its journal; false also where there is none. */
 export const isStartRunning = (unit: string, invocation: string, root = ''): boolean =>

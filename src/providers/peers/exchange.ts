@@ -1,8 +1,8 @@
 /** The format of a signed request to `/peer` and of its encrypted answer (the trust rule in docs/internals/protocol.md). */
 
-import { attempt } from '../../lib/attempt.ts';
 import { createHmac, randomBytes } from 'node:crypto';
 import { seal, unseal } from '../../host/sealed.ts';
+import { attempt } from '../../lib/attempt.ts';
 import type { SecretBundle } from '../../model/secret.ts';
 import { isSame, peerKeysOf } from './sign.ts';
 
@@ -36,7 +36,8 @@ export interface VerifiedRequest extends PeerRequest {
 const mac = (use: 'request' | 'answer', { query, asker, challenge, to }: PeerRequest, key: string): Buffer =>
   createHmac('sha256', key).update(`hostkeel/${use}/2\n${asker}\n${challenge}\n${query}\n${to}`).digest();
 
-const open = (sealed: Buffer, key: Buffer): string | undefined => attempt(() => unseal(sealed, key).toString());
+const open = (sealed: Buffer, key: Buffer): string | undefined =>
+  attempt(() => unseal(sealed, key).toString());
 
 /** The value of the request header. Both keys sign, so one key in common is enough during a rotation. */
 export const signRequest = (request: PeerRequest, bundle: SecretBundle): string =>

@@ -1,7 +1,8 @@
 /** Detects which files of `agent up` changed since it read them. Another process lacks its options and environment to load them. */
-import { attempt } from '../../lib/attempt.ts';
+
 import { readdirSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
+import { attempt } from '../../lib/attempt.ts';
 import type { ByName } from '../../model/in-force.ts';
 
 /** When each of `paths` and of the fragments beside `file` last changed. Empty for one that is absent or cannot be reached. */

@@ -68,7 +68,6 @@ describe('a recovery where the agents elect', () => {
       expect(lines({ ...primary(false), record }, running, '', { elects: true })[0]).toEqual(['r1', 'alive']);
   });
 
-
   it('is aborted while the primary is read-only for their switchover, but not once it is lost', () => {
     const ordered = { elects: true, isOrdered: true };
     expect(lines(primary(true), running, '', ordered)).toEqual([

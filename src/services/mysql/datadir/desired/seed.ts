@@ -4,7 +4,6 @@
  * requires a copy never starts blank. Pure.
  */
 
-import { type Wait, wait } from '../../../../model/wait.ts';
 import { knownClaim } from '../../../../cluster/record/epochs.ts';
 import { orderInForce } from '../../../../failover/upgrade/order.ts';
 import type { Facts } from '../../../../model/facts.ts';
@@ -12,6 +11,7 @@ import type { Reading } from '../../../../model/reading.ts';
 import type { RequiredCopy } from '../../../../model/rebuild.ts';
 import type { UpgradeOrder } from '../../../../model/upgrade.ts';
 import { maxLagSeconds } from '../../../../model/verdict.ts';
+import { type Wait, wait } from '../../../../model/wait.ts';
 import { rebuildNote } from '../../notes.ts';
 import type { DialectName, Observed, PrimaryLogs } from '../../observed.ts';
 import { standInOf } from '../../rejoin/stand-in.ts';
