@@ -4,7 +4,7 @@ import type { MemberList } from '../../model/membership.ts';
 import type { Reading } from '../../model/reading.ts';
 import type { RoleRecord, SlotEntry, VotersEntry } from '../../model/roles.ts';
 import type { Instant } from '../../model/time.ts';
-import { type Wait } from '../../model/wait.ts';
+import type { Wait } from '../../model/wait.ts';
 
 /** The marker on a host's data volume. It is written before a claim is sent, so a stale reading cannot mislead it. */
 export interface SlotVolume {

@@ -3,7 +3,7 @@
 import type { Member, MemberList } from '../../model/membership.ts';
 import type { Reading } from '../../model/reading.ts';
 import type { Voter, VotersEntry } from '../../model/roles.ts';
-import { type Wait } from '../../model/wait.ts';
+import type { Wait } from '../../model/wait.ts';
 import { countedMembers } from '../members/digest.ts';
 import type { PendingVoterList } from './in-effect.ts';
 

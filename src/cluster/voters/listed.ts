@@ -5,7 +5,7 @@ import type { Facts } from '../../model/facts.ts';
 import type { Identity } from '../../model/membership.ts';
 import { lastKnown, type Reading } from '../../model/reading.ts';
 import { type RoleRecord, roleKeys, type VotersEntry } from '../../model/roles.ts';
-import { type Wait } from '../../model/wait.ts';
+import type { Wait } from '../../model/wait.ts';
 import { nameOfVoter } from '../members/digest.ts';
 import { whyUnreadable } from '../record/unreadable.ts';
 

@@ -13,7 +13,7 @@ import type { Reading } from '../../model/reading.ts';
 import type { ServiceReports } from '../../model/report.ts';
 import type { ClaimEntry, Holder, Origin, RoleRecord, Voter } from '../../model/roles.ts';
 import type { Instant } from '../../model/time.ts';
-import { type Wait } from '../../model/wait.ts';
+import type { Wait } from '../../model/wait.ts';
 import type { InSyncReport } from '../in-sync/set.ts';
 import type { DurabilityOption } from '../lossless/origin.ts';
 import type { DurabilityReport } from '../lossless/report.ts';
