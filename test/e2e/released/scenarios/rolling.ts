@@ -90,6 +90,9 @@ export const upgradesHostByHost = (commit: string, server: Database): void => {
   });
 
   step('an old host is lost for good, and another old one takes its place', async () => {
+    // A slow boot may have ended in an election.
+    if ((await primaryHostOf(members)) === host(1))
+      await untilAnswered(host(1), ['switchover', '--to', host(2).name, '--yes'], 0, 'is the primary');
     const lost = hadFailover ? (await rolesOf(members))[0] : host(3);
     expect(lost).not.toBe(host(1));
     await loseForGood(lost, host(4));
