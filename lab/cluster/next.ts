@@ -24,7 +24,7 @@ const edits: { readonly [version in NextVersion]: Edits } = {
   },
   'raises the formats': {
     'daemon/status/own-status': [['v: 1,', 'v: 2,']],
-    'providers/peers/status': [['v: (v) => v === 1,', 'v: (v) => v === 1 || v === 2,']],
+    'providers/peers/status': [['v: oneOf(1),', 'v: oneOf(1, 2),']],
     'cluster/record/entries': [['JSON.stringify(entry)', 'JSON.stringify({ ...entry, v: 2 })']],
     'cluster/record/shapes': [['z.literal(1)', 'z.literal([1, 2])']],
   },
