@@ -20,7 +20,11 @@ import type { Backstop, DrillSnapshot, DrillWorld } from './world.ts';
 const drillOf = ({ writer, top }: SwitchoverSnapshot) =>
   ({ kind: 'drill', writer, epoch: top.epoch, lossless: top.lossless !== undefined }) as const;
 
-const takeoverDrill = (input: DrillInput, snapshot: SwitchoverSnapshot, world: DrillWorld): DrillDecision => {
+const switchoverDrill = (
+  input: DrillInput,
+  snapshot: SwitchoverSnapshot,
+  world: DrillWorld,
+): DrillDecision => {
   const { writer, list } = snapshot;
   const common = { ...drillOf(snapshot), what: 'takeover', of: writer } as const;
   const plan = decideSwitchover({ ...input, facts: snapshot.facts });
@@ -111,7 +115,7 @@ export const decideDrill = (input: DrillInput): DrillDecision => {
       because: 'there is no other voter',
       remedy: 'add hosts: a single server has no replica to fail over to',
     });
-  return input.graceful ? takeoverDrill(input, snapshot, world) : lossDrill(input, snapshot, world, lost);
+  return input.graceful ? switchoverDrill(input, snapshot, world) : lossDrill(input, snapshot, world, lost);
 };
 
 /**

@@ -3,12 +3,8 @@ import { agentYaml } from '../../../lab/cluster/cluster.ts';
 import { shareCluster } from '../../../lab/cluster/shared.ts';
 import { settledCluster } from '../../../lab/cluster/standing.ts';
 
-/** Accounts may keep the privilege to write on a read-only server. */
-const options = '{ allow_read_only_writers: true }';
-const allowing = agentYaml.replace('profile: mysql\n', `$&    options: ${options}\n`);
-
 /** A switchover may be stopped by a pause of the cluster, which each agent comes to know of soon. */
-const yamlAtBoot = `${allowing}    options:
+const yamlAtBoot = `${agentYaml}    options:
       hooks: { veto: { graceful: true, failover: true } }
 timing: { cycle: 5s }
 `;

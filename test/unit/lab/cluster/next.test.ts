@@ -13,7 +13,7 @@ describe('the next version of the agent', () => {
     const sources = nextSources('raises the formats');
     expect(sources.get('daemon/status/own-status')).toContain('v: 2,');
     expect(sources.get('cluster/record/entries')).toContain('v: 2 }');
-    expect(sources.get('providers/peers/status')).toContain('v === 1 || v === 2');
+    expect(sources.get('providers/peers/status')).toContain('oneOf(1, 2)');
     expect(sources.get('cluster/record/shapes')).toContain('z.literal([1, 2])');
   });
 });
