@@ -6,6 +6,9 @@ import { type CheckVerdict, defineCheck } from '../../common/check-verdict.ts';
 /** Long enough for another host to take over and to store a log of the largest size. */
 const lateMs = (every: number): number => 3 * every + 600_000;
 
+/** The same where this host's own run has failed, so that there is a cause to name. */
+const failingMs = (every: number): number => 3 * Math.max(every, 60_000);
+
 const reasonOf = ({ at, failed }: ArchiveJobStatus, late: number, now: number): string => {
   const ago = (then: number): string => `${showDuration(Math.max(0, now - then))} ago`;
   if (failed !== undefined)
@@ -41,7 +44,7 @@ export const logArchiveVerdict = ({ look, every, began, backup, now }: LogsInput
     return age < late
       ? say('pass', 'not seen yet', "the timer's first run is due soon")
       : say('unknown', 'not seen', 'the timer has not run yet: systemctl start --no-block hostkeel-logs');
-  if (age >= late)
+  if (age >= (look.failed === undefined ? late : failingMs(every)))
     return say(
       age >= 4 * late ? 'fail' : 'degraded',
       `late by ${showDuration(age)}`,

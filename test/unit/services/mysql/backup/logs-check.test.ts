@@ -29,6 +29,14 @@ const ask = async (
 };
 const since = (minutes: number) => ({ waiting: { position: '0-1-7', since: now - minutes * minute } });
 
+it('warns after three minutes if the runs here fail', async () => {
+  const failed = { at: now, because: 'the file system is read-only' };
+  const outcomes = [];
+  for (const look of [since(2), since(3), { at: now - 3 * minute }])
+    outcomes.push((await ask({ ...look, failed }))[0]?.outcome);
+  expect(outcomes).toEqual(['pass', 'degraded', 'degraded']);
+});
+
 it('warns when something waits for long, and says why', async () => {
   const outcomes = [];
   for (const minutes of [0, 12, 13, 51, 52]) outcomes.push((await ask(since(minutes)))[0]?.outcome);
