@@ -35,8 +35,8 @@ import {
   untilReplicating,
 } from './upgrade.ts';
 
-/** Any other claim would be active by then. */
-const pastTheFenceMs = 8_000;
+/** By then the old agent would have had its turn, and its claim would be active. */
+const pastTheFenceMs = 15_000;
 
 export const upgradesHostByHost = (commit: string, server: Database): void => {
   /** MySQL's has neither Orchestrator nor `failover`, and so gets its automatic failover only by the change-over. */
@@ -147,7 +147,7 @@ export const upgradesHostByHost = (commit: string, server: Database): void => {
 
   // Without Orchestrator, MySQL's old agent casts no vote.
   if (hadFailover)
-    step('the old agent is not elected, even if it claims first', async () => {
+    step('the old agent is not elected, although the other candidate is slow to claim', async () => {
       const { aws } = cluster;
       const [lost] = await rolesOf(members);
       const [successor] = but(lost, host(5));
@@ -155,13 +155,15 @@ export const upgradesHostByHost = (commit: string, server: Database): void => {
       const claims = { service: 'ssm', action: 'PutParameter', host: successor?.address ?? '' } as const;
       await aws.faults.add({ ...claims, kind: 'error', status: 500, count: 'always' });
       await lost.pullPlug();
-      const held = { epoch: epoch + 1, holder: host(5).instanceId, opened: false };
+      // Where there is an Orchestrator, it obeys its bar there, and claims nothing.
+      const held =
+        server === 'mariadb' ? { epoch } : { epoch: epoch + 1, holder: host(5).instanceId, opened: false };
       await expect.poll(() => topEpoch(aws), patiently).toMatchObject(held);
       await pause(pastTheFenceMs);
       expect(await topEpoch(aws)).toMatchObject(held);
       await aws.faults.clear();
       await load.untilAcknowledged(Date.now(), but(lost, host(5)), patiently.timeout);
-      expect(await topEpoch(aws)).toMatchObject({ epoch: epoch + 2, holder: successor?.instanceId });
+      expect(await topEpoch(aws)).toMatchObject({ epoch: held.epoch + 1, holder: successor?.instanceId });
       expect(load.rows().filter((row) => isAcknowledged(row) && row.host === host(5).address)).toEqual([]);
       await lost.boot('started');
       await untilReplicating(members);
