@@ -76,7 +76,7 @@ it('a change and its rollback each restart the service', async () => {
 
 it('a preview runs no command of the file', async () => {
   const waiting = `      wait_for: [{ command: [touch, /srv/ran] }]\n      checks: [{ command: [touch, /srv/ran] }]\n`;
-  await host().writeFile('/root/other.yaml', (await host().readFile('/root/shop.yaml')) + waiting);
+  await host().writeFile('/root/other.yaml', (await host().run(['agent', 'config', 'get'])) + waiting);
   expect(await agent(host(), 'config', 'apply', '/root/other.yaml')).toMatchObject({
     code: 2,
     stdout: expect.stringContaining('cost:'),
