@@ -2,10 +2,12 @@
  * Replays binary logs on restored data in a private server. The server applies them as relay logs, like a replica. A client
  * would stop at statements that failed in part, and at transactions that lie between the two ends of another.
  */
+
 import { basename, join } from 'node:path';
 import { lchown, stat } from '../../../host/files/guarded.ts';
 import type { Row } from '../../../host/sql/port.ts';
 import { again, poll } from '../../../lib/poll.ts';
+import { withoutValues } from '../../../model/applier-error.ts';
 import { type OwnServer, writeForServer } from '../servers/own-server.ts';
 import { ReplayEnded, type ReplayOptions, type Transaction } from './kind.ts';
 import { showPoint } from './point.ts';
@@ -33,10 +35,6 @@ export const lenientSettings: readonly string[] = [
   // A crash loses the whole restore anyway, so nothing waits for the disk before the end.
   '--innodb-flush-log-at-trx-commit=0',
 ];
-
-/** The server's error quotes the statement, which may hold a password. Only its first words stay. */
-export const withoutStatement = (error: string): string =>
-  error.replace(/(Query: '\s*\w*(?: \w+)?).*$/s, "$1 …'").replace(/ near '.*?' at line/s, ' at line');
 
 /** With the default buffer pool of 128 MiB, nearly every change to a large table waits for the disk. */
 export const poolSetting = ({ poolBytes }: Pick<ReplayOptions, 'poolBytes'>): readonly string[] =>
@@ -76,7 +74,7 @@ const isIdle = (
   if (status[runs] !== 'Yes')
     throw new ReplayEnded(
       String(position),
-      `the binary logs cannot be replayed beyond ${position || 'the backup'}: ${withoutStatement(String(cause || status[error]))}`,
+      `the binary logs cannot be replayed beyond ${position || 'the backup'}: ${withoutValues(String(cause || status[error]))}`,
     );
   return String(status[state]).includes('has read all relay log') && !(Number(busy) > 0);
 };

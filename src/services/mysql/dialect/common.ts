@@ -1,6 +1,7 @@
 /** Settings and helpers that MariaDB and MySQL share. Pure. */
 
 import type { Row } from '../../../host/sql/port.ts';
+import { withoutValues } from '../../../model/applier-error.ts';
 import type { SettingsInput } from './dialect.ts';
 import { flag, number, text, thread } from './rows.ts';
 import { readReceiverTls, readServerTls } from './tls.ts';
@@ -56,6 +57,7 @@ export const readShared = (row: Row | undefined) => ({
 /** The columns of the replication status that differ only in each dialect's words for the two ends. */
 export const readLink = (row: Row, source: 'Master' | 'Source', replica: 'Slave' | 'Replica') => {
   const lag = text(row, `Seconds_Behind_${source}`);
+  const applierError = withoutValues(text(row, 'Last_SQL_Error'));
   return {
     host: text(row, `${source}_Host`),
     port: number(row, `${source}_Port`),
@@ -64,9 +66,9 @@ export const readLink = (row: Row, source: 'Master' | 'Source', replica: 'Slave'
     sql: thread(text(row, `${replica}_SQL_Running`)),
     ...(lag === '' ? {} : { lagSeconds: Number(lag) }),
     ...(number(row, 'SQL_Delay') > 0 ? { delaySeconds: number(row, 'SQL_Delay') } : {}),
-    error: text(row, 'Last_IO_Error') || text(row, 'Last_SQL_Error'),
+    error: text(row, 'Last_IO_Error') || applierError,
     ...readReceiverTls(source, row),
-    applierError: text(row, 'Last_SQL_Error'),
+    applierError,
     ...(text(row, 'Last_SQL_Errno') === '1114' && { tableFull: true as const }),
   };
 };

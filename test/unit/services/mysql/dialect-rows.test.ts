@@ -196,6 +196,26 @@ describe('replication', () => {
     );
   });
 
+  it.each([
+    [
+      "Could not execute Write_rows_v1 event on table shop.users; Duplicate entry 'ann' for key 'x@example.com' for key 'email', Error_code: 1062",
+      "Could not execute Write_rows_v1 event on table shop.users; Duplicate entry '…' for key 'email', Error_code: 1062",
+    ],
+    [
+      "Error 'Incorrect integer value: 'ann' for column 'n' at row 1' on query. Default database: 'shop'. Query: 'INSERT INTO t VALUES ('ann')'",
+      "Error 'Incorrect integer value: '…' for column 'n' at row 1' on query. Default database: 'shop'. Query: 'INSERT INTO …'",
+    ],
+    [
+      "Error 'Truncated incorrect DOUBLE value: 'ann'' on query. Default database: ''. Query: 'UPDATE t SET n = 'ann' + 1'",
+      "Error 'Truncated incorrect DOUBLE value: '…'' on query. Default database: ''. Query: 'UPDATE t …'",
+    ],
+  ])('keeps the values out of the applier’s error, which any local user can read: %s', (said, shown) => {
+    expect(mariadb.readReplication([{ ...mariadbStatus, Last_SQL_Error: said }], [])).toMatchObject({
+      error: shown,
+      applierError: shown,
+    });
+  });
+
   it('reports the receiver’s error before the applier’s', () => {
     const io = "error connecting to master 'replication@10.0.0.1:3306'";
     const both = { Last_IO_Error: io, Last_SQL_Error: 'Duplicate entry' };
