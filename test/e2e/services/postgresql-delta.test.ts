@@ -21,8 +21,9 @@ const patiently = { timeout: 240_000, interval: 1_000 };
 const folder = '/var/lib/hostkeel-db';
 /** Of random bytes, which no compression shrinks. */
 const tableBytes = 100e6;
+/** A verification would fetch a whole backup while the bytes are counted. */
 const yaml = hurried(
-  `${postgresqlYaml}      backup: { target: "s3://backups/shop", endpoint: "${tlsS3.endpoint}", ca_file: ${tlsS3.caFile}, incremental: never }
+  `${postgresqlYaml}      backup: { target: "s3://backups/shop", endpoint: "${tlsS3.endpoint}", ca_file: ${tlsS3.caFile}, incremental: never, verify: never }
       settings: { max_slot_wal_keep_size: 64MB, wal_keep_size: 32MB, max_wal_size: 64MB, min_wal_size: 32MB }\n`,
   'cycle: 5s',
 );
