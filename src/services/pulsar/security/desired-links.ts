@@ -62,8 +62,9 @@ const acceptsStep = (
       whom,
     );
   }
-  // A new server does not open what others have closed.
-  if (from === undefined && serversWithOnly(parties, link, 'secure').length > 0) return done;
+  // A new server does not open what others have closed. The first one has no clients to wait for.
+  const isFirst = !parties.some(({ serves }) => serves.includes(link));
+  if (from === undefined && (isFirst || serversWithOnly(parties, link, 'secure').length > 0)) return done;
   const whom = [
     ...serversWithOnly(parties, link, 'plain'),
     ...callersWith(parties, link, false),

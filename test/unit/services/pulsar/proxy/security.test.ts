@@ -126,3 +126,12 @@ it('gets tokens before its brokers, and keeps them longer', () => {
   ]);
   expect(early.obstacles).toEqual([{ until: 'no broker asks for tokens', whom: ['broker'] }]);
 });
+
+it('starts the first broker without a plain port, although a client has no TLS yet', () => {
+  const goal = goalOf(clusterOf(closed, closed), 'broker');
+  const party = { address: undefined, postures: [plain], plainClients: [] };
+  const client = { ...party, name: 'client', serves: [], calls: ['broker' as const] };
+  expect(nextLinks(goal, undefined, [client]).next.accepts).toEqual({ broker: 'secure' });
+  const older = { ...goal, ...party, name: 'broker' };
+  expect(nextLinks(goal, undefined, [client, older]).next.accepts).toEqual({ broker: 'both' });
+});
