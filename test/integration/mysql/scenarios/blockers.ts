@@ -173,15 +173,21 @@ export const blockersTests = (pair: Pair): void => {
     const { server } = await prepared();
     const { replica } = pair;
     await untilApplied();
-    const slow = (on: boolean): string =>
+    // MariaDB cuts a commit's delay short when another worker waits for it.
+    const slow = (on: boolean): readonly string[] =>
       replica.dialect === 'mariadb'
-        ? `SET GLOBAL binlog_commit_wait_count = ${on ? 9 : 0}, GLOBAL binlog_commit_wait_usec = 1000000`
-        : `SET GLOBAL binlog_group_commit_sync_delay = ${on ? 1_000_000 : 0}`;
-    await replica.run(slow(true));
+        ? [
+            'STOP REPLICA',
+            `SET GLOBAL slave_parallel_mode = ${on ? 'none' : 'optimistic'}`,
+            `SET GLOBAL binlog_commit_wait_count = ${on ? 9 : 0}, GLOBAL binlog_commit_wait_usec = 1000000`,
+            'START REPLICA',
+          ]
+        : [`SET GLOBAL binlog_group_commit_sync_delay = ${on ? 1_000_000 : 0}`];
+    await replica.run(...slow(true));
     // Changes of one row cannot be applied in parallel.
     await server.run(...Array.from({ length: 30 }, () => 'UPDATE app.t SET a = a - 1 ORDER BY a LIMIT 1'));
     const answer = await ask(replica, 'to');
-    await replica.run(slow(false));
+    await replica.run(...slow(false));
     expect(answer).toMatchObject({ found: [], connections: [], behind: true });
     await untilApplied();
   });
