@@ -100,7 +100,8 @@ export const blockersTests = (pair: Pair): void => {
     const { server, client } = await prepared();
     const reading = (await server.connect('app')).run('SELECT SLEEP(60)');
     const writing = client.run('INSERT INTO app.t SELECT 1000000 + SLEEP(60)');
-    await server.threads(2, "info LIKE '%SLEEP(60)' AND time >= 2");
+    // A second more than the limit: the agent reads the Performance Schema's list, which has a clock of its own.
+    await server.threads(2, "info LIKE '%SLEEP(60)' AND time >= 3");
     expect(await foundOn(server, 'from')).toEqual([
       expect.stringMatching(/^connection \d+ has run INSERT for \d+ s$/),
     ]);
