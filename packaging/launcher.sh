@@ -56,7 +56,7 @@ failover_hook() {
 }
 
 # Holds a recovery back until the agent's file lets it go on. Each line has a recovery's UID or a primary's address, and a keyword
-# that src/failover/arbiter/hold.ts explains. The first line that names this recovery counts.
+# that src/protocol/arbiter/hold.ts explains. The first line that names this recovery counts.
 hold_recovery() {
   local file=${HOSTKEEL_HOLD_FILE:-/run/hostkeel/hold} subject word found now until never
   local unnamed=go kind=failover

@@ -7,19 +7,19 @@
  */
 
 import { once } from 'node:events';
-import { type FencePorts, type FenceResult, fenceServer } from './failover/guard/fence.ts';
-import { serverKiller } from './failover/guard/kill.ts';
-import { unrenewed } from './failover/lease/terms.ts';
+import { serverKiller } from './guard/fence/kill.ts';
+import { type FencePorts, type FenceResult, fenceServer } from './guard/fence/server.ts';
+import { sqlFence } from './guard/fence/sql.ts';
+import { withStopFence } from './guard/fence/stop.ts';
+import { tmpfsLease } from './guard/lease-file/tmpfs.ts';
 import { systemClock } from './host/clock/system.ts';
 import { markFenced } from './host/events/fence-marks.ts';
-import { sqlFence } from './host/fence/sql.ts';
-import { withStopFence } from './host/fence/stop.ts';
-import { tmpfsLease } from './host/lease/tmpfs.ts';
 import { systemProcesses } from './host/processes/system.ts';
 import { mysql2Sql } from './host/sql/mysql2.ts';
 import { systemdUnits } from './host/units/systemd.ts';
 import { enforcement, type Guarded } from './model/lease.ts';
 import { runtimeDirectory } from './model/places.ts';
+import { unrenewed } from './protocol/lease/terms.ts';
 
 /** Deadlines before a stop, ms: for the semi-sync query, and for fencing. Generous, because a kill costs a crash recovery. */
 const askMs = 2_000;

@@ -4,9 +4,9 @@
  * reads "<exit code> <stored|lost|none> <line>" from it and passes code and line on.
  */
 import { closeSync, openSync, readSync, writeSync } from 'node:fs';
-import { printable } from './failover/hooks/events/shapes.ts';
-import { answerHook } from './failover/hooks/inbox/answer.ts';
 import { inboxDirectory, vetoPath } from './model/places.ts';
+import { printable } from './operations/hooks/events/shapes.ts';
+import { answerHook } from './operations/hooks/inbox/answer.ts';
 
 /**
  * Twelve random hex digits. Loading node:crypto would take longer than the rest of the hook, and time and pid are unique already.

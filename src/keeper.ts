@@ -1,14 +1,14 @@
-/** The keeper of the lease (failover/guard/keeper.ts). The agent starts it with the runtime directory, and it ends with its standard input. */
+/** The keeper of the lease (guard/keeper/keeper.ts). The agent starts it with the runtime directory, and it ends with its standard input. */
 
 import { createInterface } from 'node:readline';
-import { decodeMandate } from './daemon/keeper/mandate-line.ts';
-import { Keeper } from './failover/guard/keeper.ts';
-import { renewalFromOthers } from './failover/guard/renewal.ts';
-import { renewingUnit } from './failover/guard/restart-renewal.ts';
+import { Keeper } from './guard/keeper/keeper.ts';
+import { decodeMandate } from './guard/keeper/mandate-line.ts';
+import { tmpfsLease } from './guard/lease-file/tmpfs.ts';
+import { renewalFromOthers } from './guard/renewal.ts';
+import { renewingUnit } from './guard/restart-renewal.ts';
 import { systemClock } from './host/clock/system.ts';
 import { markFenced } from './host/events/fence-marks.ts';
 import { createHttp } from './host/http/node.ts';
-import { tmpfsLease } from './host/lease/tmpfs.ts';
 import { notifier, watchdogLine } from './host/native/notify.ts';
 import { runAside } from './host/processes/companion.ts';
 import { killStart } from './host/units/kill-start.ts';

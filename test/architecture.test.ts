@@ -19,7 +19,19 @@ const order = [
     'services',
     'engine',
   ],
-  ...['failover', 'providers', 'cluster', 'binlog', 'tls', 'config', 'host', 'model', 'lib'],
+  ...[
+    'operations',
+    'guard',
+    'providers',
+    'cluster',
+    'protocol',
+    'binlog',
+    'tls',
+    'config',
+    'host',
+    'model',
+    'lib',
+  ],
 ];
 
 const all = sources();
@@ -74,7 +86,7 @@ const pure = (): Files => [
   ...new Set([
     ...all.filter((file) => /\bPure\./.test(openingComment(file))),
     ...reports(),
-    ...files('model/', 'cluster/', 'engine/plan/', 'failover/(?!guard/|hooks/inbox/)'),
+    ...files('model/', 'cluster/', 'engine/plan/', 'protocol/', 'operations/(?!hooks/inbox/)'),
     ...files('services/.*/desired', 'services/.*/verdict', 'services/common/replication/'),
     ...files('tls/keys', 'up/types', 'lib/style'),
   ]),
@@ -93,6 +105,14 @@ describe('architecture', () => {
       imports(files(`${folder}/`), files('[^/]+$', ...order.slice(0, at).map((above) => `${above}/`))),
     );
     expect(upward).toEqual([]);
+  });
+
+  it("the protocol's parts import in one order, so that its proof can be read from the bottom up", () => {
+    const parts = ['role', 'succession', 'arbiter', 'durability', 'lease', 'terms', 'record'].map(
+      (part) => `protocol/${part}/`,
+    );
+    expect(without(files('protocol/'), files(...parts))).toEqual([]);
+    expect(parts.flatMap((part, at) => imports(files(part), files(...parts.slice(0, at))))).toEqual([]);
   });
 
   it('imports make no circle, not even of types', () => {
@@ -123,7 +143,7 @@ describe('architecture', () => {
       'daemon/',
       'cli/',
       'engine/(apply|facts|cycle|wiring)/',
-      'failover/guard/',
+      'guard/',
     );
     const io = [...packages(/^node:(?!assert|util|path|crypto)/), ...without(acting, pure())];
     expect(valueImports(pure(), io)).toEqual([]);
@@ -176,14 +196,14 @@ describe('architecture', () => {
     const reached = [...reach(graph, 'src/hook.ts')];
     const slow = packages(/^(@aws-sdk|zod|pino|mysql2|yaml|node:(net|https?|dgram|crypto|child_process))/);
     expect(reached.filter((name) => slow.includes(name))).toEqual([]);
-    expect(reached).toContain('src/failover/hooks/events/event.ts');
+    expect(reached).toContain('src/operations/hooks/events/event.ts');
   });
 
   it('the fence without an agent loads no configuration and no cloud: the lease has all that it needs', () => {
     const reached = [...reach(graph, 'src/close.ts')];
     const barred = [...packages(/^(@aws-sdk|zod|pino|yaml)/), ...files('config/', 'services/', 'providers/')];
     expect(reached.filter((name) => barred.includes(name))).toEqual([]);
-    expect(reached).toContain('src/failover/guard/fence.ts');
+    expect(reached).toContain('src/guard/fence/server.ts');
   });
 
   it('fleet is reached only through its commands and --group, so that no host loads it', () => {
@@ -204,7 +224,7 @@ describe('architecture', () => {
   });
 
   it('engine and daemon know no service by name: a new service is one folder and one line', () => {
-    const generic = files('engine/(?!wiring/)', 'daemon/(?!wiring/)', 'failover/guard/');
+    const generic = files('engine/(?!wiring/)', 'daemon/(?!wiring/)', 'guard/');
     expect(
       containing(generic, /\b(mysql|mariadb|orchestrator|zookeeper|bookkeeper|broker|pulsar)\b/i),
     ).toEqual([]);
@@ -234,7 +254,7 @@ describe('architecture', () => {
     // These hand a service's whole report on.
     const passing = [
       'model/report.ts',
-      'failover/drill/world.ts',
+      'operations/drill/world.ts',
       'services/mysql/upgrade/desired.ts',
       'up/lane.ts',
     ];
@@ -249,21 +269,26 @@ describe('architecture', () => {
 
   it('a delay doubles in one place, and the daemon starts its loops in one', () => {
     expect(containing(all, /\* 2 \*\* (?!\d)/)).toEqual(['src/lib/backoff.ts']);
-    expect(containing(files('daemon/', 'failover/guard/'), /\bvoid [\w.?#]*(run|watch\w*)\(/)).toEqual([]);
+    expect(containing(files('daemon/', 'guard/'), /\bvoid [\w.?#]*(run|watch\w*)\(/)).toEqual([]);
   });
 
   it('the failover protocol sends no statement: a driver does, so that another database can use it', () => {
-    const protocol = files('failover/', 'cluster/', 'services/common/replication/');
-    // The probe sends the statements that the service hands it.
-    expect(imports(without(protocol, files('failover/guard/write-probe')), files('host/sql/'))).toEqual([]);
-    expect(containing(protocol, /\b(SELECT|SHOW|KILL CONNECTION|SET GLOBAL|INSERT)\b|'sql\.run'/)).toEqual(
-      [],
-    );
+    const protocol = files('protocol/', 'guard/', 'operations/', 'cluster/', 'services/common/replication/');
+    // These send the statements that the service hands them.
+    expect(
+      imports(without(protocol, files('guard/(write-probe|fence/(sql|last-reading))')), files('host/sql/')),
+    ).toEqual([]);
+    expect(
+      containing(
+        without(protocol, files('guard/fence/')),
+        /\b(SELECT|SHOW|KILL CONNECTION|SET GLOBAL|INSERT)\b|'sql\.run'/,
+      ),
+    ).toEqual([]);
   });
 
   it('the protocol asks about Orchestrator through one interface, so that a promotion can be read without its rules', () => {
-    const protocol = files('failover/(role|claim|election|lease|lossless|in-sync)/');
-    expect(imports(protocol, files('failover/arbiter/(?!rules)'))).toEqual([]);
+    const protocol = files('protocol/(?!arbiter/|succession/promotion/)');
+    expect(imports(protocol, files('protocol/arbiter/(?!rules)'))).toEqual([]);
     expect(containing(protocol, /\barbiter\??\.(kind|value)\b/)).toEqual([]);
   });
 
@@ -276,12 +301,19 @@ describe('architecture', () => {
       ...files(
         'engine/(?!wiring/|cycle/|roles/loop.ts)',
         'services/',
-        'failover/(?!guard/(guard|kill).ts)',
+        'protocol/',
+        'operations/',
+        'guard/(?!guard.ts|fence/(kill|stop).ts|keeper/mandate-line)',
         'cluster/',
       ),
       ...reports(),
     ];
-    expect(valueImports(deciding, without(files('host/', 'providers/'), files('.*/port.ts')))).toEqual([]);
+    expect(
+      valueImports(
+        deciding,
+        without(files('host/', 'providers/', 'guard/lease-file/tmpfs'), files('.*/port.ts')),
+      ),
+    ).toEqual([]);
   });
 
   it("only postgres-owner.ts queries an application's relations, because even a plan runs their owner's code", () => {

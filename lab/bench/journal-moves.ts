@@ -2,10 +2,10 @@
 import { constants, mkdirSync, writeFileSync } from 'node:fs';
 import { open, readdir, readFile, rename, unlink } from 'node:fs/promises';
 import { join } from 'node:path';
-import { makeEvent } from '../../src/failover/hooks/events/event.ts';
-import { journalLimits } from '../../src/failover/hooks/events/retention.ts';
-import { answerHook } from '../../src/failover/hooks/inbox/answer.ts';
-import { takeEvents } from '../../src/failover/hooks/inbox/intake.ts';
+import { makeEvent } from '../../src/operations/hooks/events/event.ts';
+import { journalLimits } from '../../src/operations/hooks/events/retention.ts';
+import { answerHook } from '../../src/operations/hooks/inbox/answer.ts';
+import { takeEvents } from '../../src/operations/hooks/inbox/intake.ts';
 import { randomFrom, stormHooks } from '../../test/support/hook/storm.ts';
 
 export const stormSize = 1_000;

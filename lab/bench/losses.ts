@@ -1,5 +1,5 @@
 /** Fails the primary and waits for the cluster to recover. Collects the hosts' timelines and the calls to AWS. */
-import type { Failover } from '../../src/failover/history/failovers.ts';
+import type { Failover } from '../../src/operations/history/failovers.ts';
 import type { Call } from '../aws/index.ts';
 import type { Host } from '../bed/index.ts';
 import type { Cluster } from '../cluster/cluster.ts';

@@ -1,5 +1,5 @@
 /** The parts of one failover's time, from what all hosts tell of it. Pure: times are ms of one clock. */
-import type { Failover } from '../../src/failover/history/failovers.ts';
+import type { Failover } from '../../src/operations/history/failovers.ts';
 import { spreadCells, spreadHead } from './spread.ts';
 import { tableOf } from './table.ts';
 

@@ -20,13 +20,13 @@ type Edits = { readonly [source: string]: readonly (readonly [now: string, next:
 const edits: { readonly [version in NextVersion]: Edits } = {
   'adds a field': {
     'daemon/status/own-status': [['v: 1,', "v: 1, ...{ added: { by: 'next' } },"]],
-    'cluster/record/entries': [['JSON.stringify(entry)', "JSON.stringify({ ...entry, added: 'next' })"]],
+    'protocol/record/entries': [['JSON.stringify(entry)', "JSON.stringify({ ...entry, added: 'next' })"]],
   },
   'raises the formats': {
     'daemon/status/own-status': [['v: 1,', 'v: 2,']],
     'providers/peers/status': [['v: oneOf(1),', 'v: oneOf(1, 2),']],
-    'cluster/record/entries': [['JSON.stringify(entry)', 'JSON.stringify({ ...entry, v: 2 })']],
-    'cluster/record/shapes': [['z.literal(1)', 'z.literal([1, 2])']],
+    'protocol/record/entries': [['JSON.stringify(entry)', 'JSON.stringify({ ...entry, v: 2 })']],
+    'protocol/record/shapes': [['z.literal(1)', 'z.literal([1, 2])']],
   },
 };
 

@@ -1,6 +1,7 @@
 /** A failover as `agent failovers` reports it. */
-import type { LossVerdict } from '../../src/cluster/record/verdict.ts';
-import type { TimelineEntry } from '../../src/failover/history/timeline.ts';
+
+import type { TimelineEntry } from '../../src/operations/history/timeline.ts';
+import type { LossVerdict } from '../../src/protocol/record/verdict.ts';
 import type { Host } from '../bed/index.ts';
 import { agent } from './look.ts';
 

@@ -1,6 +1,7 @@
 /** Holds status and the verdicts of a round of the fault soak to the premise that its trouble breaks, if any. */
-import type { LossVerdict } from '../../src/cluster/record/verdict.ts';
+
 import type { Overview } from '../../src/model/overview.ts';
+import type { LossVerdict } from '../../src/protocol/record/verdict.ts';
 import type { Fault } from './fault-kinds.ts';
 
 type Trouble = Omit<Fault, 'begin'> | undefined;

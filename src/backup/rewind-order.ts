@@ -1,6 +1,5 @@
 /** Orders the rewind of a cluster in the role store, whatever its database. */
-import { countedMembers } from '../cluster/members/digest.ts';
-import { encode } from '../cluster/record/entries.ts';
+
 import { rewindReport } from '../cluster/reports/rewind.ts';
 import { openAgent } from '../daemon/wiring/open.ts';
 import { createIfOurs } from '../engine/apply/create-entry.ts';
@@ -10,6 +9,8 @@ import { reloadAgent } from '../model/remedies.ts';
 import { rewindIn } from '../model/rewind.ts';
 import type { Rewind } from '../model/roles.ts';
 import { pauseInForce } from '../model/state.ts';
+import { countedMembers } from '../protocol/record/digest.ts';
+import { encode } from '../protocol/record/entries.ts';
 import type { BackupOptions } from './backups.ts';
 
 const askMs = 15_000;

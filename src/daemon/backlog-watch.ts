@@ -4,11 +4,6 @@
  */
 
 import type { ServicePorts } from '../engine/profile/profile.ts';
-import { decideThrottle, type Throttle, unthrottled } from '../failover/backlog/decide.ts';
-import { estimateOf, isFallingBehind, type Sample, withSample } from '../failover/backlog/estimate.ts';
-import { backlogReport } from '../failover/backlog/report.ts';
-import { successorBacklogs } from '../failover/backlog/successors.ts';
-import { statusesOf } from '../failover/switchover/snapshot.ts';
 import type { Row } from '../host/sql/port.ts';
 import { messageOf } from '../lib/message.ts';
 import { repeat } from '../lib/poll.ts';
@@ -16,6 +11,11 @@ import type { Facts } from '../model/facts.ts';
 import type { FlowControl } from '../model/flow-control.ts';
 import type { PeerAnswer } from '../model/peer.ts';
 import type { ServiceReports } from '../model/report.ts';
+import { decideThrottle, type Throttle, unthrottled } from '../operations/backlog/decide.ts';
+import { estimateOf, isFallingBehind, type Sample, withSample } from '../operations/backlog/estimate.ts';
+import { backlogReport } from '../operations/backlog/report.ts';
+import { successorBacklogs } from '../operations/backlog/successors.ts';
+import { statusesOf } from '../operations/switchover/snapshot.ts';
 import type { RunningAgent } from './agent.ts';
 import { observedDatabase, type Parts } from './parts.ts';
 

@@ -1,6 +1,6 @@
 /** All that the daemon does again and again, by name. A loop that fails ends the daemon. */
 
-import type { Guard } from '../failover/guard/guard.ts';
+import type { Guard } from '../guard/guard.ts';
 import type { RunningAgent } from './agent.ts';
 import type { Alerts } from './alerts/alerts.ts';
 import type { BacklogWatch } from './backlog-watch.ts';

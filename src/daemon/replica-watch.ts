@@ -3,15 +3,15 @@
  * rule in docs/internals/protocol.md). It decides nothing.
  */
 
-import { lastActivated } from '../cluster/record/epochs.ts';
-import { newestVoters } from '../cluster/voters/listed.ts';
-import { diskReport } from '../failover/disk/report.ts';
-import { inSyncLagSeconds } from '../failover/in-sync/fitness.ts';
-import { successorLagSeconds } from '../failover/role/voters.ts';
 import { repeat } from '../lib/poll.ts';
 import type { PeerAnswer } from '../model/peer.ts';
 import { lastKnown } from '../model/reading.ts';
 import { isFreshStatus } from '../model/report.ts';
+import { inSyncLagSeconds } from '../protocol/durability/in-sync/fitness.ts';
+import { lastActivated } from '../protocol/record/epochs.ts';
+import { newestVoters } from '../protocol/record/voters/listed.ts';
+import { diskReport } from '../protocol/terms/disk-report.ts';
+import { successorLagSeconds } from '../protocol/terms/voters.ts';
 import type { RunningAgent } from './agent.ts';
 import type { OwnView } from './http/view-port.ts';
 import type { Parts } from './parts.ts';

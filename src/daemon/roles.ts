@@ -2,12 +2,12 @@
 
 import type { StatusBoard } from '../engine/cycle/snapshot.ts';
 import type { RoleLoop, RoleLoopHooks } from '../engine/roles/loop.ts';
-import type { JournaledEvent } from '../failover/hooks/inbox/journal.ts';
-import type { InboxWatch } from '../failover/hooks/inbox/watch.ts';
 import type { Wakeups } from '../host/clock/wakeups.ts';
 import { Slots } from '../lib/slots.ts';
 import type { Log } from '../model/log.ts';
 import { isConverged } from '../model/plan.ts';
+import type { JournaledEvent } from '../operations/hooks/inbox/journal.ts';
+import type { InboxWatch } from '../operations/hooks/inbox/watch.ts';
 import { explain } from './explain.ts';
 
 export interface HookIntakeDeps {

@@ -1,8 +1,9 @@
 /** The report of `agent cutover`, as JSON and for people. Pure. */
-import { objectionText } from '../failover/switchover/report.ts';
+
 import { showMoment } from '../lib/moment.ts';
 import { docPage } from '../model/remedies.ts';
 import type { Objection } from '../model/switchover.ts';
+import { objectionText } from '../operations/switchover/report.ts';
 import { printable } from '../status/overview/text.ts';
 import { settingsToAdd } from './accept.ts';
 

@@ -2,13 +2,13 @@
 
 import { rewoundNote } from '../cluster/reports/rewind.ts';
 import type { ProfileInput } from '../engine/profile/profile.ts';
-import { originOf } from '../failover/lossless/origin.ts';
 import { onceEach } from '../lib/once-each.ts';
 import type { AgentConfig } from '../model/config.ts';
 import type { Facts } from '../model/facts.ts';
 import { formedNow, type MetadataFacts, metadataFactsOf, pulsarUsersHaveRole } from '../model/formed.ts';
 import { unitNameOf } from '../model/program.ts';
 import { lastKnown } from '../model/reading.ts';
+import { originOf } from '../protocol/terms/origin.ts';
 import type { MetadataRules } from './common/instance-metadata.ts';
 import { tlsOption, tlsSettingsOf } from './common/tls-option.ts';
 import type { Options as DescribedOptions } from './described/options.ts';

@@ -1,16 +1,16 @@
 /** Builds the engine of `agent up` from a configuration. It is the daemon's engine, on a host without peers. */
 import { resolve } from 'node:path';
-import { decodeRecord } from '../cluster/record/entries.ts';
 import { showProblem } from '../config/problem.ts';
 import { runChecks } from '../engine/checks.ts';
 import { Collector, type CollectPorts } from '../engine/facts/collect.ts';
 import { type BoundService, bindServices } from '../engine/profile/bind.ts';
 import { createEngine } from '../engine/wiring/engine.ts';
-import { RenewalsGranted } from '../failover/lease/renewals-granted.ts';
 import { ownersOf } from '../host/files/owners.ts';
 import type { StateHolder } from '../host/state/holder.ts';
 import type { AgentConfig, Foreground } from '../model/config.ts';
 import type { ByName } from '../model/in-force.ts';
+import { RenewalsGranted } from '../protocol/lease/renewals-granted.ts';
+import { decodeRecord } from '../protocol/record/entries.ts';
 import { createAlone } from '../providers/cloud/alone.ts';
 import { readLocal } from '../providers/cloud/static.ts';
 import { noStore } from '../providers/role-store/none.ts';

@@ -4,8 +4,6 @@ import type { BackupOptions } from '../backup/backups.ts';
 import { backUpNow } from '../backup/mysql/jobs/backup-now.ts';
 import { mariadbPrograms } from '../backup/mysql/servers/mariadb/programs.ts';
 import { type Adapters, createAdapters } from '../engine/wiring/adapters.ts';
-import { changesSeries, isUpgraded, parseProgress, wantedRelease } from '../failover/upgrade/order.ts';
-import { seriesName } from '../failover/upgrade/request.ts';
 import { systemPackages } from '../host/packages/index.ts';
 import { complaint, succeeded } from '../host/processes/failed.ts';
 import { messageOf } from '../lib/message.ts';
@@ -18,6 +16,8 @@ import {
   upgradeFile,
   upgradeUnit,
 } from '../model/upgrade.ts';
+import { changesSeries, isUpgraded, parseProgress, wantedRelease } from '../operations/upgrade/order.ts';
+import { seriesName } from '../operations/upgrade/request.ts';
 import { isCrossed, remedyOf, undecidedDefaults } from './changed-defaults.ts';
 import { readOptionFiles } from './check/settings.ts';
 import { keepInstalledRelease, keptRelease } from './kept-release.ts';

@@ -1,5 +1,5 @@
 import { it } from 'vitest';
-import { failoversJson, failoversText, groupFailovers } from '../../src/failover/history/failovers.ts';
+import { failoversJson, failoversText, groupFailovers } from '../../src/operations/history/failovers.ts';
 import { epochs, first, hooks, second } from '../unit/status/reports/failover-sample.ts';
 import { expectGolden } from './golden.ts';
 

@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { factsOf } from '../../src/failover/hooks/events/decode.ts';
-import { makeEvent } from '../../src/failover/hooks/events/event.ts';
+import { factsOf } from '../../src/operations/hooks/events/decode.ts';
+import { makeEvent } from '../../src/operations/hooks/events/event.ts';
 import { type RecordedHook, recordedHooks } from '../support/recordings/hooks.ts';
 
 const table = readFileSync(join(import.meta.dirname, 'hook-environments.txt'), 'utf8');

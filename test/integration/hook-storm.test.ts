@@ -11,11 +11,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { compileCache } from '../../lab/bed/paths.ts';
 import { folderInMemory } from '../../lab/in-memory.ts';
-import { makeEvent } from '../../src/failover/hooks/events/event.ts';
-import { journalLimits } from '../../src/failover/hooks/events/retention.ts';
-import { answerHook } from '../../src/failover/hooks/inbox/answer.ts';
-import { takeEvents } from '../../src/failover/hooks/inbox/intake.ts';
-import { readJournal } from '../../src/failover/hooks/inbox/journal.ts';
+import { makeEvent } from '../../src/operations/hooks/events/event.ts';
+import { journalLimits } from '../../src/operations/hooks/events/retention.ts';
+import { answerHook } from '../../src/operations/hooks/inbox/answer.ts';
+import { takeEvents } from '../../src/operations/hooks/inbox/intake.ts';
+import { readJournal } from '../../src/operations/hooks/inbox/journal.ts';
 import { type Hook, installedHook } from '../support/hook/hook.ts';
 import { type Garbage, garbage, randomFrom, type StormHook, stormHooks } from '../support/hook/storm.ts';
 

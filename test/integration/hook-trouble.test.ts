@@ -2,7 +2,7 @@
 import { copyFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { vetoLifeMs } from '../../src/failover/hooks/events/veto.ts';
+import { vetoLifeMs } from '../../src/operations/hooks/events/veto.ts';
 import { type Hook, installedHook, recovery } from '../support/hook/hook.ts';
 
 let hook: Hook;

@@ -4,8 +4,8 @@ import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { ensurePackages } from '../../lab/apt.ts';
-import { maxValue } from '../../src/failover/hooks/events/event.ts';
-import { phases } from '../../src/failover/hooks/events/phases.ts';
+import { maxValue } from '../../src/operations/hooks/events/event.ts';
+import { phases } from '../../src/operations/hooks/events/phases.ts';
 import { type Hook, installedHook, recovery } from '../support/hook/hook.ts';
 
 beforeAll(() => ensurePackages(['strace']), 600_000);

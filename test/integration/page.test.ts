@@ -3,8 +3,8 @@
 import { availableParallelism, loadavg } from 'node:os';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import type { EpochReport } from '../../src/failover/history/epochs.ts';
 import type { Overview } from '../../src/model/overview.ts';
+import type { EpochReport } from '../../src/operations/history/epochs.ts';
 import { type Group, groupsOf } from '../../src/status/overview/groups.ts';
 import { headline } from '../../src/status/overview/text.ts';
 import { pulsarOverview } from '../support/overview/pulsar.ts';

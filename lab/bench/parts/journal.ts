@@ -2,7 +2,7 @@
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { keepReserve } from '../../../src/failover/hooks/inbox/intake.ts';
+import { keepReserve } from '../../../src/operations/hooks/inbox/intake.ts';
 import { cacheRoot, type Host, step } from '../../bed/index.ts';
 import { agent } from '../../cluster/look.ts';
 import { fillJournal, layStorm, moveBare, stormSize, takeAll } from '../journal-moves.ts';

@@ -1,10 +1,10 @@
 /** Which member of a cluster does what: replicas make the backups and verify them, and the primary stands in. Pure. */
 
 import { turnIn } from '../../cluster/reports/backups.ts';
-import type { BackupPeers } from '../../failover/members/backup-turn.ts';
-import { turnAmong } from '../../failover/members/backup-turn.ts';
 import type { BackupJobStatus } from '../../model/backup-status.ts';
 import { OperatorError, WrongHost } from '../../model/errors.ts';
+import type { BackupPeers } from '../../operations/members/backup-turn.ts';
+import { turnAmong } from '../../operations/members/backup-turn.ts';
 
 export interface Members {
   readonly self: string;

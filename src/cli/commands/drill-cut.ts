@@ -1,13 +1,13 @@
 /** Cuts this host off from its peers for `agent drill --live --cut`, and writes to its server meanwhile. */
 
-import { type Cut, cutRules, cutUnit, cutUnitArgv, sshPorts } from '../../failover/drill/cut.ts';
-import type { Acknowledged } from '../../failover/drill/ledger.ts';
 import type { Processes, RunResult } from '../../host/processes/port.ts';
 import { messageOf } from '../../lib/message.ts';
 import { repeat } from '../../lib/poll.ts';
 import { ledgerSqlOf } from '../../model/drill-ledger.ts';
 import { OperatorError } from '../../model/errors.ts';
 import type { Objection } from '../../model/switchover.ts';
+import { type Cut, cutRules, cutUnit, cutUnitArgv, sshPorts } from '../../operations/drill/cut.ts';
+import type { Acknowledged } from '../../operations/drill/ledger.ts';
 import type { LedgerDeps } from './drill-ledger.ts';
 
 type Runner = Pick<Processes, 'run'>;

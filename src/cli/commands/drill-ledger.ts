@@ -1,12 +1,12 @@
 /** Writes numbered rows to whichever server takes them, as an application would, and notes which were acknowledged. */
 
-import type { Acknowledged } from '../../failover/drill/ledger.ts';
 import type { Clock } from '../../host/clock/port.ts';
 import type { Sql, SqlTls } from '../../host/sql/port.ts';
 import { repeat } from '../../lib/poll.ts';
 import { ledgerSqlOf } from '../../model/drill-ledger.ts';
 import type { WireProtocol } from '../../model/replicated.ts';
 import type { Credential, Text } from '../../model/secret.ts';
+import type { Acknowledged } from '../../operations/drill/ledger.ts';
 
 export interface LedgerDeps {
   readonly clock: Clock;

@@ -1,10 +1,5 @@
 /** The steps of `agent drill --live`. Each waits until the cluster allows it, and measures the gap in the ledger. */
 
-import { type Cut, cutUnit } from '../../failover/drill/cut.ts';
-import { type Acknowledged, longestGap } from '../../failover/drill/ledger.ts';
-import { type LiveStep, liveStepText } from '../../failover/drill/live-report.ts';
-import type { DrillReport } from '../../failover/drill/report.ts';
-import type { SwitchoverReport } from '../../failover/switchover/report.ts';
 import type { Processes } from '../../host/processes/port.ts';
 import { again, poll } from '../../lib/poll.ts';
 import { showDuration } from '../../lib/quantity.ts';
@@ -12,6 +7,11 @@ import type { DrillServer } from '../../model/drill.ts';
 import { OperatorError } from '../../model/errors.ts';
 import type { OverviewMember } from '../../model/overview.ts';
 import type { Objection } from '../../model/switchover.ts';
+import { type Cut, cutUnit } from '../../operations/drill/cut.ts';
+import { type Acknowledged, longestGap } from '../../operations/drill/ledger.ts';
+import { type LiveStep, liveStepText } from '../../operations/drill/live-report.ts';
+import type { DrillReport } from '../../operations/drill/report.ts';
+import type { SwitchoverReport } from '../../operations/switchover/report.ts';
 import type { CommandContext } from '../command.ts';
 import { needDaemon, withQuery } from './daemon-client.ts';
 import { stayWith, whileCut } from './drill-cut.ts';

@@ -2,10 +2,10 @@
  * `agent drill [--lose HOST | --graceful [--to HOST]]`: simulates a failover or switchover on every host; changes nothing.
  */
 
-import { cutBounds } from '../../failover/drill/cut.ts';
-import { type DrillReport, drillText } from '../../failover/drill/report.ts';
 import { parseDuration, showDuration } from '../../lib/quantity.ts';
 import { type Exit, OperatorError } from '../../model/errors.ts';
+import { cutBounds } from '../../operations/drill/cut.ts';
+import { type DrillReport, drillText } from '../../operations/drill/report.ts';
 import { type Command, emit, flag, optionFlag, optionText, valued } from '../command.ts';
 import { withYes } from '../reach.ts';
 import { needDaemon, withQuery } from './daemon-client.ts';

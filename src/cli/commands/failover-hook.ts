@@ -1,8 +1,8 @@
 /** The help of `agent failover-hook --phase PHASE`. The launcher and the hook's own bundle do the work. */
 
-import { phases, policyTable } from '../../failover/hooks/events/phases.ts';
 import { columns } from '../../lib/columns.ts';
 import { OperatorError } from '../../model/errors.ts';
+import { phases, policyTable } from '../../operations/hooks/events/phases.ts';
 import { type Command, valued } from '../command.ts';
 
 const policy = columns(policyTable(), 2);

@@ -1,9 +1,9 @@
 /** `agent failovers [UID]`: each failover's timeline, from this host's hooks, the record and what each agent did. */
 
-import type { EpochsReport } from '../../failover/history/epochs.ts';
-import { failoversJson, failoversText, groupFailovers } from '../../failover/history/failovers.ts';
-import { readJournal } from '../../failover/hooks/inbox/journal.ts';
 import { OperatorError } from '../../model/errors.ts';
+import type { EpochsReport } from '../../operations/history/epochs.ts';
+import { failoversJson, failoversText, groupFailovers } from '../../operations/history/failovers.ts';
+import { readJournal } from '../../operations/hooks/inbox/journal.ts';
 import { type Command, type CommandContext, emit, flag, optionFlag } from '../command.ts';
 import { tryDaemon } from './daemon-client.ts';
 import { naming } from './naming.ts';

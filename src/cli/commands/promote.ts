@@ -1,8 +1,8 @@
 /** `agent promote --writer-gone [--dry-run] [--yes] …`: the last resort when the primary is gone and no failover happens. */
 
-import { type PromotionReport, promotionStepText, promotionText } from '../../failover/promotion/report.ts';
-import { objectionText } from '../../failover/switchover/report.ts';
 import { OperatorError } from '../../model/errors.ts';
+import { type PromotionReport, promotionStepText, promotionText } from '../../operations/promotion/report.ts';
+import { objectionText } from '../../operations/switchover/report.ts';
 import { type Command, emit, flag, optionFlag, valued } from '../command.ts';
 import { withYes } from '../reach.ts';
 import { needDaemon, withQuery } from './daemon-client.ts';

@@ -1,7 +1,7 @@
 /** `agent rebuild [--yes] [--discard] …`: replaces the data of this host's server with a copy from the other hosts. */
 
-import { objectionText } from '../../failover/switchover/report.ts';
 import { type Exit, OperatorError } from '../../model/errors.ts';
+import { objectionText } from '../../operations/switchover/report.ts';
 import {
   goingText,
   type RebuildReport,

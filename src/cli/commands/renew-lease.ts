@@ -2,8 +2,8 @@
 
 import { openAgent } from '../../daemon/wiring/open.ts';
 import { renewalRequesterOf } from '../../daemon/wiring/renewal.ts';
-import { isRenewable, renewForRestart } from '../../failover/guard/restart-renewal.ts';
-import { tmpfsLease } from '../../host/lease/tmpfs.ts';
+import { tmpfsLease } from '../../guard/lease-file/tmpfs.ts';
+import { isRenewable, renewForRestart } from '../../guard/restart-renewal.ts';
 import { notifier } from '../../host/native/notify.ts';
 import { messageOf } from '../../lib/message.ts';
 import { defaultTerms } from '../../model/lease.ts';

@@ -1,7 +1,7 @@
 /** `agent switchover [--to HOST] [--dry-run] [--yes] [--timeout DURATION]`: makes another host the primary. */
 
-import { type SwitchoverReport, stepText, switchoverText } from '../../failover/switchover/report.ts';
 import { OperatorError } from '../../model/errors.ts';
+import { type SwitchoverReport, stepText, switchoverText } from '../../operations/switchover/report.ts';
 import { type Command, type CommandContext, emit, flag, optionFlag, valued } from '../command.ts';
 import { withYes } from '../reach.ts';
 import { needDaemon, withQuery } from './daemon-client.ts';

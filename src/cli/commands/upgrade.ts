@@ -22,7 +22,7 @@ import { refuseOnPostgresql } from './mysql-only.ts';
 import { naming } from './naming.ts';
 
 // zod loads only here: help and completion must not wait for it.
-const reports = () => import('../../failover/upgrade/report.ts');
+const reports = () => import('../../operations/upgrade/report.ts');
 const packages = () => import('../../upgrade/packages.ts');
 
 const pollMs = 1_000;

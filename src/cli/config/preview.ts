@@ -1,6 +1,5 @@
 /** Works out on a member what a new stored configuration would cost, from what its services would then want. It changes nothing, and runs nothing that the file names. */
 import { turnsMs } from '../../cluster/restarts/wait.ts';
-import { newestVoters } from '../../cluster/voters/listed.ts';
 import { loadConfig } from '../../config/load.ts';
 import { partDigests } from '../../config/part-digests.ts';
 import { showProblem } from '../../config/problem.ts';
@@ -12,6 +11,7 @@ import { commandStartupMs } from '../../model/call.ts';
 import type { Facts } from '../../model/facts.ts';
 import { differing } from '../../model/in-force.ts';
 import { lastKnown } from '../../model/reading.ts';
+import { newestVoters } from '../../protocol/record/voters/listed.ts';
 import { profiles } from '../../services/index.ts';
 import type { ChangeCost, ConfigPreview } from '../../status/reports/stored-config.ts';
 import type { CommandContext } from '../command.ts';

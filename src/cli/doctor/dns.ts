@@ -1,11 +1,11 @@
 /** Tests whether this host could point the cluster's DNS name at itself, and whether the name leads to the primary. */
 
-import { formerAddressOf } from '../../cluster/voters/listed.ts';
 import type { Collector } from '../../engine/facts/collect.ts';
 import type { CallContext } from '../../model/call.ts';
 import { addressIn, type DnsName, decideDns, ownerIn, type PrimaryRecord, setsOf } from '../../model/dns.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { AgentState } from '../../model/state.ts';
+import { formerAddressOf } from '../../protocol/record/voters/listed.ts';
 import type { Dns } from '../../providers/dns/port.ts';
 import type { Finding, Probe } from './doctor.ts';
 

@@ -2,7 +2,6 @@
 import { readFile, statfs } from 'node:fs/promises';
 import { arch, release, uptime } from 'node:os';
 import { join } from 'node:path';
-import { readJournal } from '../../failover/hooks/inbox/journal.ts';
 import { systemProcesses } from '../../host/processes/system.ts';
 import { readVitals } from '../../host/vitals/read.ts';
 import { withDeadline } from '../../lib/deadline.ts';
@@ -10,6 +9,7 @@ import { parseJson } from '../../lib/json.ts';
 import { messageOf } from '../../lib/message.ts';
 import type { ServiceRecord } from '../../model/footprint.ts';
 import type { AgentState } from '../../model/state.ts';
+import { readJournal } from '../../operations/hooks/inbox/journal.ts';
 import type { CommandContext } from '../command.ts';
 import { needDaemon } from '../commands/daemon-client.ts';
 import { askUp } from '../commands/up-status.ts';

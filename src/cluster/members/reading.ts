@@ -5,7 +5,7 @@
 
 import type { Member, MemberList } from '../../model/membership.ts';
 import { type Known, type Reading, unknown } from '../../model/reading.ts';
-import { byId } from './digest.ts';
+import { byId } from '../../protocol/record/digest.ts';
 
 /**
  * How many gone members stay listed. Those that the role store names stay forever, because a vote, a restart ticket or a

@@ -6,7 +6,7 @@ import type { Stability } from '../../model/facts.ts';
 import type { MemberList } from '../../model/membership.ts';
 import type { Reading } from '../../model/reading.ts';
 import type { Instant } from '../../model/time.ts';
-import { digest } from './digest.ts';
+import { digest } from '../../protocol/record/digest.ts';
 
 export interface StabilityTrack extends Stability {
   /** Monotonic ms of the last complete reading; absent if a later reading failed. */

@@ -2,7 +2,7 @@
 import * as z from 'zod';
 import { field } from '../../model/fields.ts';
 import { declareReport } from '../../model/report.ts';
-import { serviceReport } from './service.ts';
+import { serviceReport } from '../../protocol/terms/service-report.ts';
 export const zookeeperReport = declareReport('ZooKeeper', {
   version: serviceReport.fields.version,
   slot: field.number('the slot with which its data has run'),

@@ -14,8 +14,8 @@ import type { MemberList } from '../../model/membership.ts';
 import type { GovernorStatus, PeerAnswer } from '../../model/peer.ts';
 import { lastKnown, type Reading } from '../../model/reading.ts';
 import { type RoleRecord, roleKeys, type Ticket } from '../../model/roles.ts';
-import { countedMembers, quorumOf } from '../members/digest.ts';
-import { newestVoters } from '../voters/listed.ts';
+import { countedMembers, quorumOf } from '../../protocol/record/digest.ts';
+import { newestVoters } from '../../protocol/record/voters/listed.ts';
 
 /** Since when (ms since boot) this agent sees that `last` is the newest number and that its ticket has ended. */
 export interface TicketMemory {

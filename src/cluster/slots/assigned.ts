@@ -1,7 +1,7 @@
 /** Reads and validates the slot that an operator assigned with an instance tag. The agent never guesses another. Pure. */
 import type { Member, MemberList } from '../../model/membership.ts';
 import { lastKnown, type Reading } from '../../model/reading.ts';
-import { countedMembers, nameOf } from '../members/digest.ts';
+import { countedMembers, nameOf } from '../../protocol/record/digest.ts';
 import type { Assigned } from './view.ts';
 
 const slotIn = ({ tags }: Member, tag: string): string | undefined => tags[tag];

@@ -3,7 +3,7 @@
 import type { Member } from '../../model/membership.ts';
 import type { RoleRecord, SlotEntry, VotersEntry } from '../../model/roles.ts';
 import { wait } from '../../model/wait.ts';
-import { quorumOf } from '../members/digest.ts';
+import { quorumOf } from '../../protocol/record/digest.ts';
 import type { SlotDecision, SlotView } from './view.ts';
 
 /** The holder of each slot, by slot; slots that were never claimed are not in it. */

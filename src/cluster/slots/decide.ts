@@ -11,7 +11,7 @@
 import { lastKnown } from '../../model/reading.ts';
 import { type RoleRecord, roleKeys, type SlotEntry } from '../../model/roles.ts';
 import { wait } from '../../model/wait.ts';
-import { whyUnreadable } from '../record/unreadable.ts';
+import { whyUnreadable } from '../../protocol/record/unreadable.ts';
 import { assignmentProblem } from './assigned.ts';
 import { claim, holdersOf, isGone, nameOfSlot, refuse, slotCount, takeOver } from './claim.ts';
 import { join } from './join.ts';

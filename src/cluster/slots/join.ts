@@ -2,7 +2,7 @@
 import type { MemberList } from '../../model/membership.ts';
 import type { SlotEntry } from '../../model/roles.ts';
 import { wait } from '../../model/wait.ts';
-import { countedMembers, quorumOf } from '../members/digest.ts';
+import { countedMembers, quorumOf } from '../../protocol/record/digest.ts';
 import { claim, countedSlots, isGone, nameOfSlot, refuse, slotCount, takeOver } from './claim.ts';
 import type { SlotDecision, SlotView } from './view.ts';
 

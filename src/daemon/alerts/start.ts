@@ -1,7 +1,6 @@
 /** Connects the notifier to the running agent, its disk and the receivers. */
 
 import { readFile } from 'node:fs/promises';
-import { clusterStatuses } from '../../cluster/record/epochs.ts';
 import type { Snapshot, StatusBoard } from '../../engine/cycle/snapshot.ts';
 import { saveInBackground } from '../../host/files/background.ts';
 import type { Http } from '../../host/http/port.ts';
@@ -11,6 +10,7 @@ import type { Facts } from '../../model/facts.ts';
 import type { Overview } from '../../model/overview.ts';
 import type { PeerAnswer } from '../../model/peer.ts';
 import { lastKnown } from '../../model/reading.ts';
+import { clusterStatuses } from '../../protocol/record/epochs.ts';
 import { createAws } from '../../providers/aws/client.ts';
 import { publish } from '../../providers/notify/sns.ts';
 import { post, webhookUrl } from '../../providers/notify/webhook.ts';

@@ -3,23 +3,23 @@
  * in docs/internals/protocol.md). It runs beside the cycles and saves nothing, because the agent's state may be on the same disk.
  */
 
-import { activeEpoch } from '../../cluster/record/epochs.ts';
 import type { ServicePorts } from '../../engine/profile/profile.ts';
+import { repeat } from '../../lib/poll.ts';
+import type { Facts } from '../../model/facts.ts';
+import type { PeerAnswer } from '../../model/peer.ts';
+import type { ServiceReports } from '../../model/report.ts';
+import type { ServerDisk } from '../../model/server-disk.ts';
 import {
   type DiskInput,
   isFull,
   isNearlyFull,
   roomierHosts,
   whyPrimaryStays,
-} from '../../failover/disk/decide.ts';
-import { diskReport } from '../../failover/disk/report.ts';
-import { movableEpoch } from '../../failover/members/leaving.ts';
-import type { ServerReport } from '../../failover/role/server-report.ts';
-import { repeat } from '../../lib/poll.ts';
-import type { Facts } from '../../model/facts.ts';
-import type { PeerAnswer } from '../../model/peer.ts';
-import type { ServiceReports } from '../../model/report.ts';
-import type { ServerDisk } from '../../model/server-disk.ts';
+} from '../../operations/disk/decide.ts';
+import { movableEpoch } from '../../operations/members/leaving.ts';
+import { activeEpoch } from '../../protocol/record/epochs.ts';
+import { diskReport } from '../../protocol/terms/disk-report.ts';
+import type { ServerReport } from '../../protocol/terms/server-report.ts';
 import type { RunningAgent } from '../agent.ts';
 import type { SwitchoverRequester } from '../operations/switchover-requester.ts';
 import { askPeers, observedDatabase, type Parts } from '../parts.ts';

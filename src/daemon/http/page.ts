@@ -1,8 +1,8 @@
 /** Serves the status page on the loopback listener, and the data that the page polls each second. Read-only. */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { epochsReport } from '../../failover/history/epochs.ts';
 import type { Overview } from '../../model/overview.ts';
+import { epochsReport } from '../../operations/history/epochs.ts';
 import type { ActivityData } from '../../status/page/data.ts';
 import type { Screens } from './activity-feed.ts';
 import { type Answer, json, type Routes } from './server.ts';

@@ -1,6 +1,7 @@
 /** Answers `/peer`, where the other agents ask for this one's status (the trust rule in docs/internals/protocol.md). */
-import { epochAsked } from '../../failover/lease/renewals-granted.ts';
+
 import type { PeerStatus } from '../../model/peer.ts';
+import { epochAsked } from '../../protocol/lease/renewals-granted.ts';
 import { challengeHeader, nonceShape, requestHeader, sealedType } from '../../providers/peers/exchange.ts';
 import { withServing } from '../status/own-status.ts';
 import { Replays } from './replays.ts';

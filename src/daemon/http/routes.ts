@@ -1,13 +1,13 @@
 /** The routes of the loopback listener and the root-only socket. They show details, but no secrets. */
 
 import type { Snapshot } from '../../engine/cycle/snapshot.ts';
-import type { DrillReport } from '../../failover/drill/report.ts';
-import { epochsReport } from '../../failover/history/epochs.ts';
 import { isFields, parseJson } from '../../lib/json.ts';
 import { arbiterActions, type Unblocked, type UnblockRequest } from '../../model/arbiter.ts';
 import { withoutCluster } from '../../model/errors.ts';
 import type { RemovalRequest } from '../../model/footprint.ts';
 import type { PauseRecord } from '../../model/state.ts';
+import type { DrillReport } from '../../operations/drill/report.ts';
+import { epochsReport } from '../../operations/history/epochs.ts';
 import { explainReport } from '../../status/reports/explain.ts';
 import { metricsText } from '../../status/reports/metrics.ts';
 import { peersReport } from '../../status/reports/peers.ts';

@@ -1,8 +1,9 @@
 /** Tells routers to hold new connections while a planned step is about to make this host's server read-only. */
-import { lastActivated } from '../../cluster/record/epochs.ts';
-import { sessionsNote } from '../../failover/switchover/sessions.ts';
+
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
+import { sessionsNote } from '../../operations/switchover/sessions.ts';
+import { lastActivated } from '../../protocol/record/epochs.ts';
 
 /** The longest time that each phase of a planned step holds new connections while the primary is still writable, ms. */
 const longestMs = 5_000;

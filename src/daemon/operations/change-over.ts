@@ -2,13 +2,9 @@
  * Begins the cluster's change-over to the present defaults, by one entry in the role store (the change-over rule in
  * docs/internals/protocol.md). The primary's agent writes it, and every agent acts on it.
  */
-import { changeOverOf } from '../../cluster/record/change-over.ts';
-import { encode } from '../../cluster/record/entries.ts';
-import { highestClaim } from '../../cluster/record/epochs.ts';
+
 import { heldRestarts } from '../../cluster/rollout/trial.ts';
 import type { Snapshot } from '../../engine/cycle/snapshot.ts';
-import { changeOverObstacle, comingChanges, needsNewImage } from '../../failover/change-over/decide.ts';
-import { changeOverReport } from '../../failover/change-over/report.ts';
 import { messageOf } from '../../lib/message.ts';
 import { isAtLeast } from '../../lib/version.ts';
 import type { CallContext } from '../../model/call.ts';
@@ -19,6 +15,11 @@ import type { ScheduledRestart } from '../../model/maintenance.ts';
 import type { Identity } from '../../model/membership.ts';
 import { lastKnown } from '../../model/reading.ts';
 import { changeOverTask } from '../../model/roles.ts';
+import { changeOverObstacle, comingChanges, needsNewImage } from '../../operations/change-over/decide.ts';
+import { changeOverOf } from '../../protocol/record/change-over.ts';
+import { encode } from '../../protocol/record/entries.ts';
+import { highestClaim } from '../../protocol/record/epochs.ts';
+import { changeOverReport } from '../../protocol/terms/change-over-report.ts';
 import type { LaunchImage } from '../../providers/cloud/port.ts';
 import type { RunningAgent } from '../agent.ts';
 import type { RoleWriting } from './cluster-pause.ts';

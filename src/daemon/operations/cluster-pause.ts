@@ -3,8 +3,6 @@
  * carries out (the pause rule in docs/internals/protocol.md). No state is kept here: an agent that dies midway has written it or has not.
  */
 
-import { clusterPause, decidePause } from '../../cluster/pause.ts';
-import { decodeRecord, encode } from '../../cluster/record/entries.ts';
 import { createIfOurs } from '../../engine/apply/create-entry.ts';
 import type { Snapshot } from '../../engine/cycle/snapshot.ts';
 import type { BoundService } from '../../engine/profile/bind.ts';
@@ -15,6 +13,8 @@ import type { Facts } from '../../model/facts.ts';
 import { known, lastKnown, type Reading, unknown } from '../../model/reading.ts';
 import type { ClusterPause } from '../../model/roles.ts';
 import type { PauseRecord } from '../../model/state.ts';
+import { decodeRecord, encode } from '../../protocol/record/entries.ts';
+import { clusterPause, decidePause } from '../../protocol/record/pause.ts';
 import type { RoleStore } from '../../providers/role-store/port.ts';
 import { type ClusterPauseReport, clusterPauseReport } from '../../status/reports/cluster-pause.ts';
 import type { CycleControl } from './control.ts';

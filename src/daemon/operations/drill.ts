@@ -2,11 +2,11 @@
 
 import { type BoundService, errantOf } from '../../engine/profile/bind.ts';
 import type { ServicePorts } from '../../engine/profile/profile.ts';
-import { decideDrill } from '../../failover/drill/decide.ts';
-import { type DrillReport, drillReport } from '../../failover/drill/report.ts';
 import type { DrillSettings } from '../../model/drill.ts';
 import type { Facts } from '../../model/facts.ts';
 import { vetoPath } from '../../model/places.ts';
+import { decideDrill } from '../../operations/drill/decide.ts';
+import { type DrillReport, drillReport } from '../../operations/drill/report.ts';
 import type { RunningAgent } from '../agent.ts';
 import { identityUnread, type OperationDeps } from './operation.ts';
 

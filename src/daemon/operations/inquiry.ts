@@ -3,10 +3,10 @@
  * not saved.
  */
 
-import { type Answers, answersTo, checkpointStateOf } from '../../failover/switchover/blockers.ts';
 import { again, poll } from '../../lib/poll.ts';
 import type { Inquiry, SwitchoverPlan } from '../../model/switchover.ts';
 import { routerNoticeMs } from '../../model/verdict.ts';
+import { type Answers, answersTo, checkpointStateOf } from '../../operations/switchover/blockers.ts';
 import type { RunningAgent } from '../agent.ts';
 import type { Parts } from '../parts.ts';
 import { freshMs } from './operation.ts';

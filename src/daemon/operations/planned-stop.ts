@@ -3,9 +3,9 @@
  * that, once they see the unit stop or the host shut down. This only wakes them, and waits.
  */
 
-import { stopStep } from '../../failover/in-sync/planned-stop.ts';
 import { again, poll } from '../../lib/poll.ts';
 import type { Facts } from '../../model/facts.ts';
+import { stopStep } from '../../operations/members/planned-stop.ts';
 import type { Parts } from '../parts.ts';
 
 export interface PlannedStopDeps extends Parts<'clock' | 'wakeups'> {

@@ -4,12 +4,12 @@
  * a crash.
  */
 
-import { promotionProgress } from '../../failover/promotion/progress.ts';
-import { type PromotionReport, promotionReport } from '../../failover/promotion/report.ts';
 import { OperatorError } from '../../model/errors.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { PromotionDecision, PromotionOrder, PromotionRequest } from '../../model/promotion.ts';
 import type { Objection } from '../../model/switchover.ts';
+import { promotionProgress } from '../../operations/promotion/progress.ts';
+import { type PromotionReport, promotionReport } from '../../operations/promotion/report.ts';
 import { freshMs, type OperationDeps } from './operation.ts';
 
 export interface PromotionDeps extends OperationDeps {

@@ -3,13 +3,13 @@
  * order is kept in memory only, and ends once the old data is moved aside. From then on, the state on disk drives the rest.
  */
 
-import { serverReport } from '../../failover/role/server-report.ts';
 import type { Measure } from '../../host/processes/size.ts';
 import { messageOf } from '../../lib/message.ts';
 import { OperatorError } from '../../model/errors.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { RebuildOrder, RebuildPlan, RebuildStep, RebuildView } from '../../model/rebuild.ts';
 import type { Objection } from '../../model/switchover.ts';
+import { serverReport } from '../../protocol/terms/server-report.ts';
 import { type RebuildReport, rebuildReport } from '../../status/reports/rebuild.ts';
 import { hasRoom, type RebuildRoom } from '../../status/reports/rebuild-room.ts';
 import { freshMs, type OperationDeps } from './operation.ts';

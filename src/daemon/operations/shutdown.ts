@@ -3,8 +3,8 @@
  * stops neither the agent nor the servers until it has the answer.
  */
 
-import { shutdownStep } from '../../failover/switchover/announced.ts';
 import type { Facts } from '../../model/facts.ts';
+import { shutdownStep } from '../../operations/switchover/announced.ts';
 import type { Parts } from '../parts.ts';
 import type { Notices } from './notices.ts';
 import { beforeStop, leavingMs } from './planned-stop.ts';

@@ -1,11 +1,11 @@
 /** Gives the target of a switchover a few seconds to bring its copies of the logical slots up to date. */
 
-import { serviceOf } from '../../failover/role/server-report.ts';
-import { slotLoss, slotsBehindAt, slotsMissingAt, slotsOf } from '../../failover/switchover/slots.ts';
-import { statusesOf } from '../../failover/switchover/snapshot.ts';
 import type { Clock } from '../../host/clock/port.ts';
 import { again, poll } from '../../lib/poll.ts';
 import type { Objection, SwitchoverPlan } from '../../model/switchover.ts';
+import { slotLoss, slotsBehindAt, slotsMissingAt, slotsOf } from '../../operations/switchover/slots.ts';
+import { statusesOf } from '../../operations/switchover/snapshot.ts';
+import { serviceOf } from '../../protocol/terms/server-report.ts';
 import type { RunningAgent } from '../agent.ts';
 import type { Inquirer } from './inquiry.ts';
 

@@ -4,9 +4,9 @@
  */
 
 import type { Snapshot } from '../../engine/cycle/snapshot.ts';
-import { maintenanceObstacle, needsSwitchover } from '../../failover/switchover/maintenance.ts';
 import { isOpen, type ScheduledRestart } from '../../model/maintenance.ts';
 import { scheduledRestarts } from '../../model/plan.ts';
+import { maintenanceObstacle, needsSwitchover } from '../../operations/switchover/maintenance.ts';
 import type { RunningAgent } from '../agent.ts';
 import { changeOverRestart } from './change-over.ts';
 import type { OperationDeps } from './operation.ts';

@@ -1,8 +1,9 @@
 /** Asks for a switchover when the Auto Scaling group is removing the primary's host, or the cloud has announced its loss. */
-import { type Leave, leaveOf } from '../../failover/switchover/announced.ts';
+
 import type { Clock } from '../../host/clock/port.ts';
 import type { AgentConfig } from '../../model/config.ts';
 import type { Facts } from '../../model/facts.ts';
+import { type Leave, leaveOf } from '../../operations/switchover/announced.ts';
 import type { SwitchoverRequester } from './switchover-requester.ts';
 
 export interface TerminationSwitchoverDeps {

@@ -4,11 +4,6 @@
  */
 
 import { errantOf } from '../../engine/profile/bind.ts';
-import { backlogOf, goneMeanwhile, noCheckpoint } from '../../failover/switchover/blockers.ts';
-import { differenceOf } from '../../failover/switchover/comparison.ts';
-import { decideSwitchover } from '../../failover/switchover/decide.ts';
-import { answerTo, progressOf } from '../../failover/switchover/progress.ts';
-import { type SwitchoverReport, switchoverReport } from '../../failover/switchover/report.ts';
 import { messageOf } from '../../lib/message.ts';
 import { again, poll } from '../../lib/poll.ts';
 import type { SwitchoverOrder } from '../../model/election.ts';
@@ -20,6 +15,11 @@ import type {
   SwitchoverDecision,
   SwitchoverPlan,
 } from '../../model/switchover.ts';
+import { backlogOf, goneMeanwhile, noCheckpoint } from '../../operations/switchover/blockers.ts';
+import { differenceOf } from '../../operations/switchover/comparison.ts';
+import { decideSwitchover } from '../../operations/switchover/decide.ts';
+import { answerTo, progressOf } from '../../operations/switchover/progress.ts';
+import { type SwitchoverReport, switchoverReport } from '../../operations/switchover/report.ts';
 import type { Inquirer } from './inquiry.ts';
 import { freshMs, identityUnread, type OperationDeps } from './operation.ts';
 import { slotLossOf } from './slot-copies.ts';

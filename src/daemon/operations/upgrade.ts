@@ -1,16 +1,6 @@
 /** Takes the orders of `agent upgrade`, and starts the switchover when the upgrade has come to it. The cycle does all else. */
 
 import type { StatusBoard } from '../../engine/cycle/snapshot.ts';
-import { upgradeClusterOf } from '../../failover/upgrade/cluster.ts';
-import {
-  newerOrder,
-  savedOrder,
-  upgradeOrderNote,
-  upgradeStatusReport,
-  upgradeSwitchoverNote,
-} from '../../failover/upgrade/order.ts';
-import { upgradeReport } from '../../failover/upgrade/report.ts';
-import { orderFor, planOf } from '../../failover/upgrade/request.ts';
 import type { StateHolder } from '../../host/state/holder.ts';
 import { messageOf } from '../../lib/message.ts';
 import { OperatorError } from '../../model/errors.ts';
@@ -18,6 +8,16 @@ import type { Facts } from '../../model/facts.ts';
 import type { NoteWrites } from '../../model/note.ts';
 import { withNotes } from '../../model/note.ts';
 import type { UpgradeReport, UpgradeRequest } from '../../model/upgrade.ts';
+import { upgradeClusterOf } from '../../operations/upgrade/cluster.ts';
+import {
+  newerOrder,
+  savedOrder,
+  upgradeOrderNote,
+  upgradeStatusReport,
+  upgradeSwitchoverNote,
+} from '../../operations/upgrade/order.ts';
+import { upgradeReport } from '../../operations/upgrade/report.ts';
+import { orderFor, planOf } from '../../operations/upgrade/request.ts';
 import { identityUnread, type OperationDeps } from './operation.ts';
 import type { SwitchoverRequester } from './switchover-requester.ts';
 

@@ -3,7 +3,6 @@ import { faultsIn, heldRestarts, type Judgement, judgeTrial } from '../../cluste
 import { decideTurn, peersAtWork, type RolloutPeer, ranks } from '../../cluster/rollout/turn.ts';
 import { type StoredCopy, versionInForce } from '../../config/stored-copy.ts';
 import type { Snapshot, StatusBoard } from '../../engine/cycle/snapshot.ts';
-import { needsSwitchover } from '../../failover/switchover/maintenance.ts';
 import type { Clock } from '../../host/clock/port.ts';
 import { messageOf } from '../../lib/message.ts';
 import { showDuration } from '../../lib/quantity.ts';
@@ -19,6 +18,7 @@ import {
   type TrialOutcome,
   type VersionName,
 } from '../../model/stored-config.ts';
+import { needsSwitchover } from '../../operations/switchover/maintenance.ts';
 import { lastPassed, type StoredPorts } from '../../providers/config-store/trials.ts';
 
 /** This host in its cluster, as of the newest pass. */

@@ -1,7 +1,5 @@
 /** Runs the rollout of a stored configuration beside the daemon's cycles, and says which configuration this host has. */
 
-import { clusterPause } from '../../cluster/pause.ts';
-import { highestClaim } from '../../cluster/record/epochs.ts';
 import { raftReport } from '../../cluster/reports/raft.ts';
 import { type RolloutPeer, ranks } from '../../cluster/rollout/turn.ts';
 import { partDigests } from '../../config/part-digests.ts';
@@ -18,6 +16,8 @@ import {
   type RolloutStatus,
   type VersionName,
 } from '../../model/stored-config.ts';
+import { highestClaim } from '../../protocol/record/epochs.ts';
+import { clusterPause } from '../../protocol/record/pause.ts';
 import type { Loaded, RunningAgent } from '../agent.ts';
 import { askPeers, type Parts } from '../parts.ts';
 import { Rollout, type RolloutDeps, type RolloutMember } from './rollout.ts';

@@ -1,7 +1,6 @@
 /** Finds what would be lost with this host's root volume, and whether its cluster can spare the host. */
 import { basename } from 'node:path';
 import type { BoundService } from '../../engine/profile/bind.ts';
-import { orderInForce } from '../../failover/upgrade/order.ts';
 import type { Files } from '../../host/files/port.ts';
 import { shellWord } from '../../lib/shell.ts';
 import { backupLock, backupLockOf } from '../../model/backup-status.ts';
@@ -13,6 +12,7 @@ import { lastKnown } from '../../model/reading.ts';
 import { docPage } from '../../model/remedies.ts';
 import type { RootObstacle, RootRequest } from '../../model/root-replacement.ts';
 import { systemPaths } from '../../model/volume.ts';
+import { orderInForce } from '../../operations/upgrade/order.ts';
 import { editedFiles } from './edited-files.ts';
 
 export interface RootHost {

@@ -3,7 +3,6 @@
  * the state does the work: its store saves the copy, and the passes take the server out of the in-sync set.
  */
 
-import { stopStep } from '../../failover/in-sync/planned-stop.ts';
 import type { Files } from '../../host/files/port.ts';
 import { again, poll } from '../../lib/poll.ts';
 import { Slots } from '../../lib/slots.ts';
@@ -20,6 +19,7 @@ import {
   type RootRequest,
   rootNote,
 } from '../../model/root-replacement.ts';
+import { stopStep } from '../../operations/members/planned-stop.ts';
 import type { RunningAgent } from '../agent.ts';
 import type { Parts } from '../parts.ts';
 import { backupObstacle, clusterObstacle, lossObstacles } from './obstacles.ts';

@@ -1,7 +1,8 @@
 /** Measures how fast this host's server applies its backlog, from one pass to the next. Only `agent status` uses the result. */
-import type { ServerReport } from '../../failover/role/server-report.ts';
-import { serverReport } from '../../failover/role/server-report.ts';
+
 import type { PeerStatus } from '../../model/peer.ts';
+import type { ServerReport } from '../../protocol/terms/server-report.ts';
+import { serverReport } from '../../protocol/terms/server-report.ts';
 
 interface Sample {
   /** When this number of remaining transactions was first seen, ms since boot. */

@@ -3,7 +3,6 @@
  * read it. The reasons are kept apart.
  */
 
-import { serviceReport } from '../../cluster/reports/service.ts';
 import type { Snapshot, StatusBoard } from '../../engine/cycle/snapshot.ts';
 import type { ServicePorts } from '../../engine/profile/profile.ts';
 import type { Clock } from '../../host/clock/port.ts';
@@ -14,6 +13,7 @@ import type { HealthSummary, Reasons } from '../../model/peer.ts';
 import { type StageResult, scheduledRestarts, waitingStages } from '../../model/plan.ts';
 import type { Instant } from '../../model/time.ts';
 import type { Verdict } from '../../model/verdict.ts';
+import { serviceReport } from '../../protocol/terms/service-report.ts';
 import type { RunningAgent } from '../agent.ts';
 
 export interface AboutInput {

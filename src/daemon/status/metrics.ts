@@ -1,13 +1,14 @@
 /** The daemon's own metrics, from its last snapshot. */
-import { clusterPause } from '../../cluster/pause.ts';
-import { lastFailover } from '../../cluster/record/epochs.ts';
+
 import type { Snapshot, StatusBoard } from '../../engine/cycle/snapshot.ts';
-import type { Guard } from '../../failover/guard/guard.ts';
+import type { Guard } from '../../guard/guard.ts';
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { ClusterPause } from '../../model/roles.ts';
 import { pauseInForce } from '../../model/state.ts';
 import type { Instant } from '../../model/time.ts';
+import { lastFailover } from '../../protocol/record/epochs.ts';
+import { clusterPause } from '../../protocol/record/pause.ts';
 import type { ImageReport } from '../../status/reports/image.ts';
 import {
   gauge,

@@ -1,9 +1,6 @@
 /** Builds the status that this agent reports to its peers, from its own facts. */
 
-import { highestClaim } from '../../cluster/record/epochs.ts';
 import type { BoundService } from '../../engine/profile/bind.ts';
-import { ballotOf } from '../../failover/election/outage.ts';
-import { serverIn } from '../../failover/role/server-report.ts';
 import type { AgentConfig } from '../../model/config.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { GovernorStatus, PeerStatus } from '../../model/peer.ts';
@@ -11,6 +8,9 @@ import { lastKnown } from '../../model/reading.ts';
 import type { Published } from '../../model/report.ts';
 import { type AgentState, pauseInForce } from '../../model/state.ts';
 import type { Serving } from '../../model/verdict.ts';
+import { highestClaim } from '../../protocol/record/epochs.ts';
+import { ballotOf } from '../../protocol/succession/election/outage.ts';
+import { serverIn } from '../../protocol/terms/server-report.ts';
 
 /**
  * Whether the saved state has caught up with the role record. A state that was lost or restored from an older copy is

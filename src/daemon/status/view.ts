@@ -3,8 +3,7 @@
 import { withLease } from '../../engine/cycle/snapshot.ts';
 import type { BaseFacts, ServicePorts } from '../../engine/profile/profile.ts';
 import type { RoleLoop } from '../../engine/roles/loop.ts';
-import type { Guard } from '../../failover/guard/guard.ts';
-import type { RenewalsGranted } from '../../failover/lease/renewals-granted.ts';
+import type { Guard } from '../../guard/guard.ts';
 import type { Wakeups } from '../../host/clock/wakeups.ts';
 import type { Poolers } from '../../host/sessions/poolers.ts';
 import type { StateHolder } from '../../host/state/holder.ts';
@@ -13,6 +12,7 @@ import type { News, PeerStatus } from '../../model/peer.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { SecretBundle } from '../../model/secret.ts';
 import type { Serving } from '../../model/verdict.ts';
+import type { RenewalsGranted } from '../../protocol/lease/renewals-granted.ts';
 import type { OwnNews } from '../../providers/peers/news.ts';
 import type { RunningAgent } from '../agent.ts';
 import type { BacklogWatch } from '../backlog-watch.ts';

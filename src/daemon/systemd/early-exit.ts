@@ -3,9 +3,9 @@
  */
 
 import { writeFileSync } from 'node:fs';
+import type { LeaseFile } from '../../guard/lease-file/port.ts';
 import type { Clock } from '../../host/clock/port.ts';
 import { textOrEmpty } from '../../host/files/text.ts';
-import type { LeaseFile } from '../../host/lease/port.ts';
 
 /** Delay between two starts with the same configuration, ms. */
 const delayMs = 10_000;

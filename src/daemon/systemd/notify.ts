@@ -4,10 +4,10 @@
  * loop keeps running.
  */
 
-import { watchdogMs } from '../../failover/lease/terms.ts';
 import type { Clock } from '../../host/clock/port.ts';
 import { watchdogLine } from '../../host/native/notify.ts';
 import { enforcement } from '../../model/lease.ts';
+import { watchdogMs } from '../../protocol/lease/terms.ts';
 
 /** Sends lines to NOTIFY_SOCKET; does nothing when there is none. */
 export type Notify = (lines: readonly string[]) => void;

@@ -3,7 +3,6 @@
  * run here and what the configuration's references resolve to.
  */
 
-import { decodeRecord } from '../../cluster/record/entries.ts';
 import type { LoadedConfig } from '../../config/load.ts';
 import { selectServices } from '../../config/services.ts';
 import { runChecks } from '../../engine/checks.ts';
@@ -24,6 +23,7 @@ import { afterRewind } from '../../model/rewind.ts';
 import type { Rewind } from '../../model/roles.ts';
 import { keepOne } from '../../model/secret.ts';
 import { instancesIn, tagsIn } from '../../model/state.ts';
+import { decodeRecord } from '../../protocol/record/entries.ts';
 import { createCloud } from '../../providers/cloud/index.ts';
 import type { CopyPlace } from '../../providers/copy-file.ts';
 import { createPeers } from '../../providers/peers/index.ts';

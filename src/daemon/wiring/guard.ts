@@ -2,17 +2,17 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import type { BoundService } from '../../engine/profile/bind.ts';
-import { fenceServer } from '../../failover/guard/fence.ts';
-import { Guard, type GuardDeps, type LatestPass } from '../../failover/guard/guard.ts';
-import { serverKiller } from '../../failover/guard/kill.ts';
-import { type RenewalDeps, requestRenewal } from '../../failover/guard/renewal.ts';
-import type { PolledServer } from '../../failover/guard/writable-watch.ts';
-import { Prober, type ProberDeps } from '../../failover/guard/write-probe.ts';
+import { serverKiller } from '../../guard/fence/kill.ts';
+import { lastReadingBy } from '../../guard/fence/last-reading.ts';
+import { fenceServer } from '../../guard/fence/server.ts';
+import { sqlFence } from '../../guard/fence/sql.ts';
+import { withStopFence } from '../../guard/fence/stop.ts';
+import { Guard, type GuardDeps, type LatestPass } from '../../guard/guard.ts';
+import { tmpfsLease } from '../../guard/lease-file/tmpfs.ts';
+import { type RenewalDeps, requestRenewal } from '../../guard/renewal.ts';
+import type { PolledServer } from '../../guard/writable-watch.ts';
+import { Prober, type ProberDeps } from '../../guard/write-probe.ts';
 import { markFenced } from '../../host/events/fence-marks.ts';
-import { lastReadingBy } from '../../host/fence/last-reading.ts';
-import { sqlFence } from '../../host/fence/sql.ts';
-import { withStopFence } from '../../host/fence/stop.ts';
-import { tmpfsLease } from '../../host/lease/tmpfs.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { FencedRecord, GuardedView } from '../../model/lease.ts';
 import { defaultTerms } from '../../model/lease.ts';

@@ -1,16 +1,16 @@
 /** Builds what tells the keeper of the guard's lease. */
 import { realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { newestVoters } from '../../cluster/voters/listed.ts';
-import type { GuardDeps } from '../../failover/guard/guard.ts';
-import type { RenewalDeps } from '../../failover/guard/renewal.ts';
-import { isRenewable } from '../../failover/guard/restart-renewal.ts';
+import type { GuardDeps } from '../../guard/guard.ts';
+import { encodeMandate } from '../../guard/keeper/mandate-line.ts';
+import { KeeperProcess } from '../../guard/keeper/process.ts';
+import type { RenewalDeps } from '../../guard/renewal.ts';
+import { isRenewable } from '../../guard/restart-renewal.ts';
 import { startCompanion } from '../../host/processes/companion.ts';
 import type { Log } from '../../model/log.ts';
 import { lastKnown } from '../../model/reading.ts';
+import { newestVoters } from '../../protocol/record/voters/listed.ts';
 import { peerPortOf } from '../../providers/peers/index.ts';
-import { encodeMandate } from '../keeper/mandate-line.ts';
-import { KeeperProcess } from '../keeper/process.ts';
 import type { Opened } from './open.ts';
 
 /** It is idle nearly all the time. */

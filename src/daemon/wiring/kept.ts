@@ -1,12 +1,12 @@
 /** Loads what the agent before this one had read from AWS (the store-outage rule in docs/internals/protocol.md). */
 
-import { decodeRecord } from '../../cluster/record/entries.ts';
 import type { Kept } from '../../engine/facts/memory.ts';
-import { doubtOf } from '../../failover/role/acknowledge.ts';
 import type { CallContext } from '../../model/call.ts';
 import type { AgentConfig } from '../../model/config.ts';
 import { known } from '../../model/reading.ts';
 import type { AgentState } from '../../model/state.ts';
+import { decodeRecord } from '../../protocol/record/entries.ts';
+import { doubtOf } from '../../protocol/succession/acknowledge.ts';
 import type { CopyPlace } from '../../providers/copy-file.ts';
 import type { RecordCopy } from '../../providers/role-store/copy.ts';
 import { copiedSecret } from '../../providers/secrets/copy.ts';

@@ -3,14 +3,14 @@
 import type { HookCondition } from '../../cluster/lifecycle/hook-wait.ts';
 import { launchStages, leavingStages } from '../../cluster/lifecycle/leaving.ts';
 import { type BoundService, hasLeader } from '../../engine/profile/bind.ts';
-import { healthCondition, isCopyAdvancing, launchCondition } from '../../failover/members/launched.ts';
-import { terminationCondition } from '../../failover/members/leaving.ts';
-import { serverReport } from '../../failover/role/server-report.ts';
 import type { AgentConfig } from '../../model/config.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { GovernorStatus } from '../../model/peer.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { DesiredStage } from '../../model/want.ts';
+import { healthCondition, isCopyAdvancing, launchCondition } from '../../operations/members/launched.ts';
+import { terminationCondition } from '../../operations/members/leaving.ts';
+import { serverReport } from '../../protocol/terms/server-report.ts';
 import { profiles } from '../../services/index.ts';
 import { ownStatus } from '../status/own-status.ts';
 

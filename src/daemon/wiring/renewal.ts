@@ -1,13 +1,13 @@
 /** Builds both sides of the renewal during a restart: the agent that waits for the renewer, and the renewer's requests. */
 
-import { type RenewalDeps, requestRenewal } from '../../failover/guard/renewal.ts';
+import { tmpfsLease } from '../../guard/lease-file/tmpfs.ts';
+import { type RenewalDeps, requestRenewal } from '../../guard/renewal.ts';
 import {
   type RenewerDeps,
   type RestartDeps,
   renewingUnit,
   withoutVote,
-} from '../../failover/guard/restart-renewal.ts';
-import { tmpfsLease } from '../../host/lease/tmpfs.ts';
+} from '../../guard/restart-renewal.ts';
 import { systemctlBy } from '../../host/units/systemctl.ts';
 import { messageOf } from '../../lib/message.ts';
 import { defaultTerms } from '../../model/lease.ts';

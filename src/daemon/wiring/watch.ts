@@ -2,15 +2,11 @@
 
 import type { BoundService } from '../../engine/profile/bind.ts';
 import type { ServicePorts } from '../../engine/profile/profile.ts';
-import {
-  type PolledServer,
-  WritableWatch,
-  type WritableWatchDeps,
-} from '../../failover/guard/writable-watch.ts';
-import { serverIn } from '../../failover/role/server-report.ts';
-import { takeoverGraceMs } from '../../failover/role/types.ts';
+import { type PolledServer, WritableWatch, type WritableWatchDeps } from '../../guard/writable-watch.ts';
 import { withDeadline } from '../../lib/deadline.ts';
 import { defaultTerms } from '../../model/lease.ts';
+import { serverIn } from '../../protocol/terms/server-report.ts';
+import { takeoverGraceMs } from '../../protocol/terms/types.ts';
 import { profiles } from '../../services/index.ts';
 import type { Opened } from './open.ts';
 

@@ -5,14 +5,14 @@
 import { rewoundNote } from '../../cluster/reports/rewind.ts';
 import { valueAt } from '../../config/path.ts';
 import type { BoundService } from '../../engine/profile/bind.ts';
-import type { ServerReport } from '../../failover/role/server-report.ts';
-import { serverReport } from '../../failover/role/server-report.ts';
 import type { AgentConfig } from '../../model/config.ts';
 import type { Facts } from '../../model/facts.ts';
 import { strongValue, weakness } from '../../model/key-strength.ts';
 import { lastKnown } from '../../model/reading.ts';
 import { roleKeys } from '../../model/roles.ts';
 import type { Want } from '../../model/want.ts';
+import type { ServerReport } from '../../protocol/terms/server-report.ts';
+import { serverReport } from '../../protocol/terms/server-report.ts';
 
 const hasData = ({ adopted, blank }: ServerReport): boolean => adopted || blank === false;
 

@@ -7,7 +7,6 @@ import {
   grantsFor,
 } from '../../cluster/restarts/governor.ts';
 import type { OwnRestarts } from '../../cluster/restarts/tickets.ts';
-import { newestVoters } from '../../cluster/voters/listed.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { GovernorStatus } from '../../model/peer.ts';
 import {
@@ -19,6 +18,7 @@ import {
 } from '../../model/plan.ts';
 import { unitNameOf } from '../../model/program.ts';
 import { lastKnown } from '../../model/reading.ts';
+import { newestVoters } from '../../protocol/record/voters/listed.ts';
 import type { BoundService } from '../profile/bind.ts';
 import { type RestartGrants, Tickets } from './tickets.ts';
 

@@ -1,15 +1,7 @@
 /** Reads all sources into one immutable `Facts`. What could not be read is unknown, with its last good value. */
 
-import { quorumOf } from '../../cluster/members/digest.ts';
 import { mergeReading } from '../../cluster/members/reading.ts';
 import { stabilityOf, trackStability } from '../../cluster/members/stability.ts';
-import { highestClaim, knownClaim, lastActivated } from '../../cluster/record/epochs.ts';
-import { knownVoters, newestVoters } from '../../cluster/voters/listed.ts';
-import { trackElection } from '../../failover/election/outage.ts';
-import { type ClaimedInput, trackClaimed, trackFirstClaim } from '../../failover/lease/claimed.ts';
-import type { RenewalsGranted } from '../../failover/lease/renewals-granted.ts';
-import { serverReport } from '../../failover/role/server-report.ts';
-import { trackWritability } from '../../failover/role/writability.ts';
 import type { Machine } from '../../host/machine/port.ts';
 import type { CallContext } from '../../model/call.ts';
 import { type AgentConfig, hasPeers } from '../../model/config.ts';
@@ -19,6 +11,14 @@ import type { PeerAnswer } from '../../model/peer.ts';
 import { lastKnown, type Reading, unknown } from '../../model/reading.ts';
 import type { RoleRecord, Voter } from '../../model/roles.ts';
 import { type AgentState, recordedIn } from '../../model/state.ts';
+import { type ClaimedInput, trackClaimed, trackFirstClaim } from '../../protocol/lease/claimed.ts';
+import type { RenewalsGranted } from '../../protocol/lease/renewals-granted.ts';
+import { quorumOf } from '../../protocol/record/digest.ts';
+import { highestClaim, knownClaim, lastActivated } from '../../protocol/record/epochs.ts';
+import { knownVoters, newestVoters } from '../../protocol/record/voters/listed.ts';
+import { trackElection } from '../../protocol/succession/election/outage.ts';
+import { serverReport } from '../../protocol/terms/server-report.ts';
+import { trackWritability } from '../../protocol/terms/writability.ts';
 import type { Cloud } from '../../providers/cloud/port.ts';
 import type { OwnNews } from '../../providers/peers/news.ts';
 import type { Peers } from '../../providers/peers/port.ts';

@@ -2,9 +2,6 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { newStability, type StabilityTrack } from '../../cluster/members/stability.ts';
-import type { Tracked } from '../../failover/election/outage.ts';
-import type { Claimed } from '../../failover/lease/claimed.ts';
-import type { WritabilityBy } from '../../failover/role/writability.ts';
 import type { Clock } from '../../host/clock/port.ts';
 import type { AgentConfig } from '../../model/config.ts';
 import type { Facts } from '../../model/facts.ts';
@@ -13,6 +10,9 @@ import type { Known } from '../../model/reading.ts';
 import type { RoleRecord } from '../../model/roles.ts';
 import type { SecretBundle } from '../../model/secret.ts';
 import type { AgentState } from '../../model/state.ts';
+import type { Claimed } from '../../protocol/lease/claimed.ts';
+import type { Tracked } from '../../protocol/succession/election/outage.ts';
+import type { WritabilityBy } from '../../protocol/terms/writability.ts';
 import { Cached } from './cache.ts';
 import { EpochEntries } from './epoch-entries.ts';
 import { PeerReader } from './peer-reader.ts';

@@ -1,9 +1,10 @@
 /** Decides which of the cycle's steps need the consent of the roles' loop, and whether it is given. Pure. */
-import { highestClaim, lastActivated } from '../../cluster/record/epochs.ts';
-import { isMoving } from '../../failover/election/outage.ts';
+
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { Step } from '../../model/step.ts';
+import { highestClaim, lastActivated } from '../../protocol/record/epochs.ts';
+import { isMoving } from '../../protocol/succession/election/outage.ts';
 
 /** `units`: those of the servers that have a role. Every restart, rebuild and rewind stops one before it changes anything. */
 export const needsConsent = (step: Step, units: readonly (string | undefined)[]): boolean =>

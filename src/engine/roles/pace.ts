@@ -1,10 +1,10 @@
 /** Decides when the roles' loop runs its next pass if nothing wakes it, and when the cycle gives way to it. Pure. */
 
-import { isMoving } from '../../failover/election/outage.ts';
 import type { AgentConfig } from '../../model/config.ts';
 import type { Election } from '../../model/election.ts';
 import type { Facts } from '../../model/facts.ts';
 import { duesIn, type Outcome, type Plan, waitsLocally } from '../../model/plan.ts';
+import { isMoving } from '../../protocol/succession/election/outage.ts';
 import { calm, hasNewCause, trackUrgency, type Urgency } from './urgency.ts';
 
 /** For how long clients are taken to wait for a new primary, ms. An outage that lasts longer waits for something else. */

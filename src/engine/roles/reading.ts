@@ -1,6 +1,7 @@
 /** Reads the facts of a pass of the roles' loop: the server's role anew, and all else as it was last heard. */
-import { arbiter } from '../../failover/arbiter/rules.ts';
+
 import type { Facts } from '../../model/facts.ts';
+import { arbiter } from '../../protocol/arbiter/rules.ts';
 import { freshnessOf } from '../facts/freshness.ts';
 import { type PassDeps, readLimits } from '../pass-deps.ts';
 import type { BoundService } from '../profile/bind.ts';

@@ -2,12 +2,13 @@
  * Decides when the roles are urgent. While the primary moves, every agent reads the role store and the arbiter about
  * once a second. A lasting cause stops being urgent: an outage of hours runs at the pace of a forming cluster. Pure.
  */
-import { activationOf, highestClaim } from '../../cluster/record/epochs.ts';
-import { newestVoters } from '../../cluster/voters/listed.ts';
-import { isRunning, successorOf, unsettled } from '../../failover/arbiter/recoveries.ts';
+
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { RoleRecord } from '../../model/roles.ts';
+import { isRunning, successorOf, unsettled } from '../../protocol/arbiter/recoveries.ts';
+import { activationOf, highestClaim } from '../../protocol/record/epochs.ts';
+import { newestVoters } from '../../protocol/record/voters/listed.ts';
 
 /** How long they stay urgent after the last hook, ms. */
 export const hookMs = 60_000;

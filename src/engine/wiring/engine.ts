@@ -2,12 +2,11 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { describeTurn } from '../../cluster/restarts/wait.ts';
-import { holdersToRemember, votersToRemember } from '../../cluster/voters/remembered.ts';
-import { serverKiller } from '../../failover/guard/kill.ts';
+import { serverKiller } from '../../guard/fence/kill.ts';
+import { lastReadingBy } from '../../guard/fence/last-reading.ts';
+import { sqlFence } from '../../guard/fence/sql.ts';
+import { withStopFence } from '../../guard/fence/stop.ts';
 import { markFenced } from '../../host/events/fence-marks.ts';
-import { lastReadingBy } from '../../host/fence/last-reading.ts';
-import { sqlFence } from '../../host/fence/sql.ts';
-import { withStopFence } from '../../host/fence/stop.ts';
 import { sessionCloser } from '../../host/sessions/close.ts';
 import type { Poolers } from '../../host/sessions/poolers.ts';
 import type { StateHolder } from '../../host/state/holder.ts';
@@ -24,6 +23,7 @@ import { runtimeDirectory } from '../../model/places.ts';
 import { type Known, lastKnown } from '../../model/reading.ts';
 import type { AgentState } from '../../model/state.ts';
 import type { FenceMark } from '../../model/units.ts';
+import { holdersToRemember, votersToRemember } from '../../protocol/record/voters/remembered.ts';
 import type { RoleStore } from '../../providers/role-store/port.ts';
 import { makeExecutors } from '../apply/executors/index.ts';
 import { applyPlan } from '../apply/run.ts';

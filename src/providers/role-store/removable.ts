@@ -2,10 +2,11 @@
  * Decides which entries of a record may be deleted. A host with a stale reading could claim a freed number a second time, so
  * no number is freed while anybody could win a majority with it. See docs/internals/aws.md, "Why compaction is safe". Pure.
  */
-import { decodeRecord } from '../../cluster/record/entries.ts';
+
 import { isFields, parseJson } from '../../lib/json.ts';
 import { rewindIn } from '../../model/rewind.ts';
 import { changeOverTask, type RoleRecord, roleKeys } from '../../model/roles.ts';
+import { decodeRecord } from '../../protocol/record/entries.ts';
 import type { StoreEntry } from './port.ts';
 
 /** What is removed from a sealed record. The policy of `agent iam-policy --compact` allows no other kind. */

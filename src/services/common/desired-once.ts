@@ -1,10 +1,10 @@
 /** A command that one host runs for the whole cluster, and the others wait for. Pure. */
 
 import { decideOnce } from '../../cluster/once.ts';
-import { encode } from '../../cluster/record/entries.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { Identity } from '../../model/membership.ts';
 import type { Want } from '../../model/want.ts';
+import { encode } from '../../protocol/record/entries.ts';
 import { create, waitFor } from './desired-steps.ts';
 import { doStep } from './wants.ts';
 

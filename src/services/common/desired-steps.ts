@@ -1,8 +1,9 @@
 /** Builders for wants that are one step each, with ids that stay the same from plan to plan. Pure. */
-import type { RecordEntry } from '../../cluster/record/entries.ts';
+
 import type { NoteWrites } from '../../model/note.ts';
 import type { StepOf } from '../../model/step.ts';
 import type { DoWant, WaitWant } from '../../model/want.ts';
+import type { RecordEntry } from '../../protocol/record/entries.ts';
 import { waitFor } from './wants.ts';
 
 export { refuse, waitFor } from './wants.ts';

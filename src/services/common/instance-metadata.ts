@@ -4,7 +4,6 @@
  */
 
 import { dirname } from 'node:path';
-import { serviceReport } from '../../cluster/reports/service.ts';
 import type { Profile, ProfileInput, ServicePorts } from '../../engine/profile/profile.ts';
 import type { CallContext } from '../../model/call.ts';
 import type { Facts } from '../../model/facts.ts';
@@ -19,6 +18,7 @@ import {
 } from '../../model/instance-metadata.ts';
 import { isUnobserved } from '../../model/report.ts';
 import type { DesiredStage, FileWant } from '../../model/want.ts';
+import { serviceReport } from '../../protocol/terms/service-report.ts';
 import { textFile } from './desired-files.ts';
 import { earlierIn, within } from './observe.ts';
 

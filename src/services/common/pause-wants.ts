@@ -3,11 +3,11 @@
  * steps run even when this agent is paused or a stage has failed. Pure.
  */
 
-import { decidePause } from '../../cluster/pause.ts';
-import { encode } from '../../cluster/record/entries.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { ClusterPause } from '../../model/roles.ts';
 import type { DoWant, Want } from '../../model/want.ts';
+import { encode } from '../../protocol/record/entries.ts';
+import { decidePause } from '../../protocol/record/pause.ts';
 import { create } from './replication/steps.ts';
 import { evenPaused } from './wants.ts';
 

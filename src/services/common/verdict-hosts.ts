@@ -1,7 +1,8 @@
 /** Brings checks that only a host itself can make into the check of the cluster. Pure. */
-import { countedMembers } from '../../cluster/members/digest.ts';
+
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
+import { countedMembers } from '../../protocol/record/digest.ts';
 import { type CheckVerdict, defineCheck } from './check-verdict.ts';
 
 /** `own`: the results of this host, if it runs the service. The others' are as old as their last cycle. */

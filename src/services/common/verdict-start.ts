@@ -1,8 +1,9 @@
 /** What the overview needs to see a restart or a crash between two checks. Pure. */
-import { serviceReport } from '../../cluster/reports/service.ts';
+
 import type { Reading } from '../../model/reading.ts';
 import type { Published } from '../../model/report.ts';
 import type { UnitState } from '../../model/units.ts';
+import { serviceReport } from '../../protocol/terms/service-report.ts';
 import type { CheckVerdict } from './check-verdict.ts';
 import { processVerdict } from './verdicts.ts';
 

@@ -1,8 +1,9 @@
 /** Compares a service's version across hosts, as the agents publish it in `version`. Pure. */
-import { serviceReport } from '../../cluster/reports/service.ts';
+
 import { isBefore } from '../../lib/version.ts';
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
+import { serviceReport } from '../../protocol/terms/service-report.ts';
 import { type CheckVerdict, defineCheck } from './check-verdict.ts';
 
 /** The first version that supports a setting which the agent relies on. Older versions ignore the setting silently. */

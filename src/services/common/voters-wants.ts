@@ -1,13 +1,13 @@
 /** Turns a change of the voters into steps. Makes one change, then reads everything again. Pure. */
 
-import { nameOfVoter } from '../../cluster/members/digest.ts';
-import { type Expected, expectedMembers } from '../../cluster/members/expected.ts';
-import { encode } from '../../cluster/record/entries.ts';
-import type { MembershipChange } from '../../cluster/voters/change-view.ts';
-import { newestVoters } from '../../cluster/voters/listed.ts';
-import { decideMembers, type MembersInput, nextList } from '../../failover/members/decide.ts';
 import type { AgentConfig } from '../../model/config.ts';
 import type { Want } from '../../model/want.ts';
+import { decideMembers, type MembersInput, nextList } from '../../operations/members/decide.ts';
+import { nameOfVoter } from '../../protocol/record/digest.ts';
+import { encode } from '../../protocol/record/entries.ts';
+import { type Expected, expectedMembers } from '../../protocol/record/expected.ts';
+import type { MembershipChange } from '../../protocol/record/voters/change-view.ts';
+import { newestVoters } from '../../protocol/record/voters/listed.ts';
 import { create, readBack } from './replication/steps.ts';
 
 export interface VotersInput extends Omit<MembersInput, 'expected'> {

@@ -1,5 +1,5 @@
 /** The wants of one-time tasks. A file named after the task and the hash of its content says that it is done. Pure. */
-import { serviceReport } from '../../cluster/reports/service.ts';
+
 import { sha256 } from '../../lib/sha256.ts';
 import type { Facts } from '../../model/facts.ts';
 import { commandRule } from '../../model/instance-metadata.ts';
@@ -10,6 +10,7 @@ import { reloadAgent } from '../../model/remedies.ts';
 import { describeText, splitLogin } from '../../model/secret.ts';
 import type { StepKinds } from '../../model/step.ts';
 import type { FileWant, Want } from '../../model/want.ts';
+import { serviceReport } from '../../protocol/terms/service-report.ts';
 import { textFile } from '../common/desired-files.ts';
 import { ownerOf } from '../common/places.ts';
 import { waitFor } from '../common/wants.ts';

@@ -1,11 +1,12 @@
 /** The stage of a described service: software, then what it waits for, files, tasks, its unit, and its checks. Pure. */
-import { serviceReport } from '../../cluster/reports/service.ts';
+
 import type { Facts } from '../../model/facts.ts';
 import { unitNameOf } from '../../model/program.ts';
 import { lastKnown } from '../../model/reading.ts';
 import { withDoubts } from '../../model/secret.ts';
 import type { Verdict } from '../../model/verdict.ts';
 import type { DesiredStage, Want } from '../../model/want.ts';
+import { serviceReport } from '../../protocol/terms/service-report.ts';
 import { ownStage, runningUnit } from '../common/desired-stage.ts';
 import { waitFor } from '../common/wants.ts';
 import { readinessChecks } from './checks/index.ts';

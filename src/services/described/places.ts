@@ -1,5 +1,5 @@
 /** Where a described service has its files, who owns them, and which secrets it uses. Pure. */
-import { serviceReport } from '../../cluster/reports/service.ts';
+
 import { leavesOf } from '../../config/path.ts';
 import { type Folders, secretKeysIn, secretText, withFolders } from '../../config/secret-text.ts';
 import type { ProfileInput } from '../../engine/profile/profile.ts';
@@ -8,6 +8,7 @@ import type { Facts } from '../../model/facts.ts';
 import type { Json } from '../../model/json.ts';
 import { unitNameOf } from '../../model/program.ts';
 import type { SecretBundle, Text } from '../../model/secret.ts';
+import { serviceReport } from '../../protocol/terms/service-report.ts';
 import { serviceFolders } from '../common/places.ts';
 import type { Options } from './options.ts';
 

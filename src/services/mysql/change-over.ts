@@ -1,12 +1,13 @@
 /** What a change-over means for this server (the change-over rule in docs/internals/protocol.md). Pure. */
-import { changeOverOf, hasSafeDefaults } from '../../cluster/record/change-over.ts';
-import { changeOverReport, publishComing, type Settings } from '../../failover/change-over/report.ts';
-import { isAdopted, wantedDurability } from '../../failover/lossless/origin.ts';
-import { waitsForTwo } from '../../failover/lossless/terms.ts';
+
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { Published } from '../../model/report.ts';
 import type { RoleRecord } from '../../model/roles.ts';
+import { waitsForTwo } from '../../protocol/durability/terms.ts';
+import { changeOverOf, hasSafeDefaults } from '../../protocol/record/change-over.ts';
+import { changeOverReport, publishComing, type Settings } from '../../protocol/terms/change-over-report.ts';
+import { isAdopted, wantedDurability } from '../../protocol/terms/origin.ts';
 import type { Observed, ServerState } from './observed.ts';
 import type { Input } from './options.ts';
 import { awaitsLossless, isByAgents, mayWaitForTwo } from './replication/failover-option.ts';

@@ -1,18 +1,18 @@
 /** Profile `mysql`: a MariaDB or MySQL server, read-only until the role record names it the primary. */
 
-import { clusterPause } from '../../cluster/pause.ts';
 import { rewindReport } from '../../cluster/reports/rewind.ts';
-import { serviceReport } from '../../cluster/reports/service.ts';
 import type { Profile } from '../../engine/profile/profile.ts';
-import { noStoreOf } from '../../failover/arbiter/store-outage.ts';
-import { standstillReport } from '../../failover/backlog/standstill.ts';
-import type { ServerReport } from '../../failover/role/server-report.ts';
-import { serverReport } from '../../failover/role/server-report.ts';
 import type { Facts } from '../../model/facts.ts';
 import { known, lastKnown } from '../../model/reading.ts';
 import type { Published } from '../../model/report.ts';
 import { sourceKey } from '../../model/source.ts';
 import { upgradeUnit } from '../../model/upgrade.ts';
+import { standstillReport } from '../../operations/backlog/standstill.ts';
+import { noStoreOf } from '../../protocol/arbiter/store-outage.ts';
+import { clusterPause } from '../../protocol/record/pause.ts';
+import type { ServerReport } from '../../protocol/terms/server-report.ts';
+import { serverReport } from '../../protocol/terms/server-report.ts';
+import { serviceReport } from '../../protocol/terms/service-report.ts';
 import { withExporter } from '../common/exporter/index.ts';
 import { withPremises } from '../common/premises/index.ts';
 import { actionAdvice } from '../common/replication/actions.ts';

@@ -1,9 +1,9 @@
 /** What the agent notes about its MySQL or MariaDB server, besides its role. An empty note's condition has ended. Pure. */
 
 import * as z from 'zod';
-import { durabilityShape } from '../../failover/lossless/report.ts';
 import { field } from '../../model/fields.ts';
 import { declareNote } from '../../model/note.ts';
+import { durabilityShape } from '../../protocol/terms/durability-report.ts';
 import { epochFields } from '../common/replication/notes.ts';
 export const followingNote = declareNote(
   '<service>.following',

@@ -1,11 +1,11 @@
 /** Observes this host's server: its binary, unit, data directory, and its state over the local socket. */
 
-import { lastActivated } from '../../cluster/record/epochs.ts';
 import type { BaseFacts, ServicePorts } from '../../engine/profile/profile.ts';
 import type { CallContext } from '../../model/call.ts';
 import { ProviderError } from '../../model/errors.ts';
 import { holdPath } from '../../model/places.ts';
 import { known, lastKnown, type Reading, unknown } from '../../model/reading.ts';
+import { lastActivated } from '../../protocol/record/epochs.ts';
 import { attempt, earlierIn, unitAgain, unitOf, withinAfterStartup } from '../common/observe.ts';
 import { isUnattached } from '../common/replication/notes.ts';
 import { memberSql } from './accounts/client.ts';

@@ -1,7 +1,6 @@
 /** The types of one observation of this host's server. Whatever could not be read is unknown, with the reason. */
 
 import type { LogTail } from '../../binlog/tail.ts';
-import type { Standstill } from '../../failover/backlog/standstill.ts';
 import type { CloneRecord } from '../../model/clone-record.ts';
 import type { SecurityModule } from '../../model/confinement.ts';
 import type { CopyProgress } from '../../model/copy.ts';
@@ -11,6 +10,7 @@ import type { Origin } from '../../model/roles.ts';
 import type { Inquiry } from '../../model/switchover.ts';
 import type { UnitState } from '../../model/units.ts';
 import type { UpgradeProgress } from '../../model/upgrade.ts';
+import type { Standstill } from '../../operations/backlog/standstill.ts';
 import type { Parsed } from '../common/marker-file.ts';
 import type { Equipment } from '../common/replication/equipment.ts';
 import type { Requirement } from './accounts/requirement.ts';

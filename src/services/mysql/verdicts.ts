@@ -1,11 +1,11 @@
 /** Turns observations of the server into health verdicts: expected, found, why, and what a pass does not prove. Pure. */
 
-import { describeStandstill } from '../../failover/backlog/standstill.ts';
 import { isAtLeast } from '../../lib/version.ts';
 import { freeRatioMeasure, lowFreeRatio } from '../../model/disk-space.ts';
 import type { Reading } from '../../model/reading.ts';
 import type { UnitState } from '../../model/units.ts';
 import { maxLagSeconds } from '../../model/verdict.ts';
+import { describeStandstill } from '../../operations/backlog/standstill.ts';
 import { type CheckVerdict, defineCheck, unitStateVerdict } from '../common/check-verdict.ts';
 import type { RecordedRole } from '../common/replication/recorded-role.ts';
 import { lagMeasure, withCrash } from '../common/verdicts.ts';

@@ -1,14 +1,14 @@
 /** Runs the health checks of this host's Orchestrator. */
 
-import { countedMembers } from '../../cluster/members/digest.ts';
-import { clusterPause, describeClusterPause } from '../../cluster/pause.ts';
-import { isReader } from '../../cluster/readers.ts';
-import { newestVoters } from '../../cluster/voters/listed.ts';
 import type { BaseFacts, ServicePorts } from '../../engine/profile/profile.ts';
 import type { CallContext } from '../../model/call.ts';
 import { known, lastKnown, type Reading, unknown } from '../../model/reading.ts';
 import type { VotersEntry } from '../../model/roles.ts';
 import type { Verdict } from '../../model/verdict.ts';
+import { countedMembers } from '../../protocol/record/digest.ts';
+import { clusterPause, describeClusterPause } from '../../protocol/record/pause.ts';
+import { isReader } from '../../protocol/record/readers.ts';
+import { newestVoters } from '../../protocol/record/voters/listed.ts';
 import { type CheckVerdict, timed } from '../common/check-verdict.ts';
 import { ownRecoveries } from './arbiter.ts';
 import { type Observed, observe, withBlocked } from './observe.ts';

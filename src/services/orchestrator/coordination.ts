@@ -1,9 +1,9 @@
 /** Makes the raft leader's agent the coordinator of restarts. The leader yields leadership before its own restart. */
 import type { Coordination } from '../../cluster/restarts/governor.ts';
-import { newestVoters } from '../../cluster/voters/listed.ts';
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { Step } from '../../model/step.ts';
+import { newestVoters } from '../../protocol/record/voters/listed.ts';
 import type { Recovery } from './api.ts';
 import { call, leaderEndpoint } from './desired-call.ts';
 import type { OrchestratorSecrets } from './desired-files.ts';

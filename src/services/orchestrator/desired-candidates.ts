@@ -6,11 +6,6 @@
  * Orchestrator learns of the pause.
  */
 
-import { quorumOf } from '../../cluster/members/digest.ts';
-import { isOutdatedAgent } from '../../cluster/record/change-over.ts';
-import { joinersOf } from '../../cluster/voters/change-view.ts';
-import { whyLastChoice } from '../../failover/premises/report.ts';
-import { serverIn, serviceOf } from '../../failover/role/server-report.ts';
 import type { SeenServer, ServerAddress } from '../../model/arbiter.ts';
 import type { Facts } from '../../model/facts.ts';
 import { field } from '../../model/fields.ts';
@@ -21,6 +16,11 @@ import { isUnobserved } from '../../model/report.ts';
 import type { Voter } from '../../model/roles.ts';
 import { pauseInForce } from '../../model/state.ts';
 import type { Want } from '../../model/want.ts';
+import { isOutdatedAgent } from '../../protocol/record/change-over.ts';
+import { quorumOf } from '../../protocol/record/digest.ts';
+import { joinersOf } from '../../protocol/record/voters/change-view.ts';
+import { whyLastChoice } from '../../protocol/terms/premises-report.ts';
+import { serverIn, serviceOf } from '../../protocol/terms/server-report.ts';
 import { note } from '../common/replication/steps.ts';
 import { evenPaused } from '../common/wants.ts';
 import type { TopologyInstance } from './api.ts';

@@ -3,15 +3,15 @@
  * recognize the new primary's death as a primary's. Pure.
  */
 
-import { activationOf, highestClaim } from '../../cluster/record/epochs.ts';
-import { newestVoters } from '../../cluster/voters/listed.ts';
-import { serverIn } from '../../failover/role/server-report.ts';
 import type { ArbiterView } from '../../model/arbiter.ts';
 import type { Facts } from '../../model/facts.ts';
 import { peerStatus } from '../../model/peer.ts';
 import { lastKnown } from '../../model/reading.ts';
 import { effectOf } from '../../model/state.ts';
 import type { Want } from '../../model/want.ts';
+import { activationOf, highestClaim } from '../../protocol/record/epochs.ts';
+import { newestVoters } from '../../protocol/record/voters/listed.ts';
+import { serverIn } from '../../protocol/terms/server-report.ts';
 import { type Caller, call, isPlain } from './desired-call.ts';
 
 export interface DiscoveryInput {

@@ -1,8 +1,9 @@
 /** Keeps raft's port, which has neither TLS nor a login, to Orchestrator's user on the members. Pure. */
-import { newestVoters } from '../../cluster/voters/listed.ts';
+
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { DesiredStage } from '../../model/want.ts';
+import { newestVoters } from '../../protocol/record/voters/listed.ts';
 import { sideStage } from '../common/desired-stage.ts';
 import { type Firewall, firewallRemoval, firewallWants } from '../common/firewall.ts';
 import type { Observed } from './observe.ts';

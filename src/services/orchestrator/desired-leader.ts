@@ -3,12 +3,12 @@
  * stage of its own: this host is healthy without them, and a failed one blocks no other.
  */
 
-import { isReader } from '../../cluster/readers.ts';
-import { activationOf, highestClaim } from '../../cluster/record/epochs.ts';
-import { addressOf, knownVoters, newestVoters } from '../../cluster/voters/listed.ts';
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { DesiredStage, DoWant, Want } from '../../model/want.ts';
+import { activationOf, highestClaim } from '../../protocol/record/epochs.ts';
+import { isReader } from '../../protocol/record/readers.ts';
+import { addressOf, knownVoters, newestVoters } from '../../protocol/record/voters/listed.ts';
 import { sideStage } from '../common/desired-stage.ts';
 import { pauseWants as sharedPauseWants } from '../common/pause-wants.ts';
 import { type Change, type VotersInput, votersWants } from '../common/voters-wants.ts';

@@ -11,7 +11,6 @@
 
 import * as z from 'zod';
 import { raftReport } from '../../cluster/reports/raft.ts';
-import { isGone } from '../../failover/role/voters.ts';
 import type { Facts } from '../../model/facts.ts';
 import { field } from '../../model/fields.ts';
 import type { NoteOf } from '../../model/note.ts';
@@ -20,6 +19,7 @@ import { lastKnown } from '../../model/reading.ts';
 import type { Voter } from '../../model/roles.ts';
 import { pauseInForce } from '../../model/state.ts';
 import type { Want } from '../../model/want.ts';
+import { isGone } from '../../protocol/terms/voters.ts';
 import { note } from '../common/replication/steps.ts';
 import { waitFor } from '../common/wants.ts';
 import { type Caller, call } from './desired-call.ts';

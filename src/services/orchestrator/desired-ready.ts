@@ -1,11 +1,11 @@
 /** The wants after Orchestrator's start: wait for the API, then for the quorum, then make the API calls. */
 
-import { nameOfVoter } from '../../cluster/members/digest.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { Identity } from '../../model/membership.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { VotersEntry } from '../../model/roles.ts';
 import type { Want } from '../../model/want.ts';
+import { nameOfVoter } from '../../protocol/record/digest.ts';
 import { note } from '../common/replication/steps.ts';
 import { waitFor } from '../common/wants.ts';
 import type { RaftStatus } from './api.ts';

@@ -3,11 +3,12 @@
  * (the claim, reactivation and follow-up rules in docs/internals/protocol.md). An acknowledged recovery no longer blocks the next
  * one, so a recovery is not acknowledged while its successor may still have to become writable.
  */
-import { activationOf, highestClaim, replacedByElection } from '../../cluster/record/epochs.ts';
+
 import type { ArbiterView, SeenRecovery, SeenServer } from '../../model/arbiter.ts';
 import type { ClaimEntry, RoleRecord } from '../../model/roles.ts';
 import type { Instant } from '../../model/time.ts';
 import type { Want } from '../../model/want.ts';
+import { activationOf, highestClaim, replacedByElection } from '../../protocol/record/epochs.ts';
 import type { Recovery, TopologyInstance } from './api.ts';
 import { type Caller, call, isPlain } from './desired-call.ts';
 import { isAutomaticDowntime } from './orders.ts';

@@ -5,11 +5,11 @@
  * group that was not agreed. A host waits if it was never in a quorum, or if its file lists other nodes.
  */
 
-import { rememberedVoters } from '../../cluster/voters/remembered.ts';
-import { decideVoters } from '../../cluster/voters/voters.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { VotersEntry } from '../../model/roles.ts';
 import type { Want } from '../../model/want.ts';
+import { rememberedVoters } from '../../protocol/record/voters/remembered.ts';
+import { decideVoters } from '../../protocol/record/voters/voters.ts';
 import { hasFormed } from './desired-unit.ts';
 import type { Observed } from './observe.ts';
 import type { Input } from './options.ts';

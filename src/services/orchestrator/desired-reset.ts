@@ -1,5 +1,5 @@
 /** Deletes Orchestrator's database and raft log, where they are obsolete or keep it from starting. Pure. */
-import { quorumOf } from '../../cluster/members/digest.ts';
+
 import { raftReport } from '../../cluster/reports/raft.ts';
 import { arbiterRewoundNote } from '../../cluster/reports/rewind.ts';
 import type { Facts } from '../../model/facts.ts';
@@ -7,6 +7,7 @@ import { field } from '../../model/fields.ts';
 import { declareNote } from '../../model/note.ts';
 import type { Rewind, VotersEntry } from '../../model/roles.ts';
 import type { Want } from '../../model/want.ts';
+import { quorumOf } from '../../protocol/record/digest.ts';
 import { note } from '../common/replication/steps.ts';
 import { stopUnit, waitFor } from '../common/wants.ts';
 import type { Observed } from './observe.ts';

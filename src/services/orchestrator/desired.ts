@@ -1,8 +1,5 @@
 /** The desired state of the Orchestrator service. It is level-triggered: wants end at the first thing not yet observable. */
 
-import { isReader } from '../../cluster/readers.ts';
-import { highestClaim } from '../../cluster/record/epochs.ts';
-import { decideVoters } from '../../cluster/voters/voters.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { JsonObject } from '../../model/json.ts';
 import { lastKnown } from '../../model/reading.ts';
@@ -12,6 +9,9 @@ import type { VotersEntry } from '../../model/roles.ts';
 import type { SampleHost } from '../../model/sample-host.ts';
 import { secretMatches } from '../../model/secret.ts';
 import type { DesiredStage, FileWant, PackageWant, Want } from '../../model/want.ts';
+import { highestClaim } from '../../protocol/record/epochs.ts';
+import { isReader } from '../../protocol/record/readers.ts';
+import { decideVoters } from '../../protocol/record/voters/voters.ts';
 import { missingKeys } from '../common/desired-secret.ts';
 import { ownStage } from '../common/desired-stage.ts';
 import { create } from '../common/replication/steps.ts';

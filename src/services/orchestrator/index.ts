@@ -1,11 +1,11 @@
 /** Profile `orchestrator`: a raft group of Orchestrator nodes that watch the MySQL servers and fail them over. */
 
-import { isReader } from '../../cluster/readers.ts';
 import { raftReport } from '../../cluster/reports/raft.ts';
-import { serviceReport } from '../../cluster/reports/service.ts';
 import type { Profile } from '../../engine/profile/profile.ts';
 import { unknown } from '../../model/reading.ts';
 import type { Published } from '../../model/report.ts';
+import { isReader } from '../../protocol/record/readers.ts';
+import { serviceReport } from '../../protocol/terms/service-report.ts';
 import { clientLoginsReport } from '../mysql/accounts/published.ts';
 import { arbiter } from './arbiter.ts';
 import { check } from './check.ts';

@@ -1,7 +1,6 @@
 /** Observes this host's Orchestrator: its unit, its API, and whether it can log in to this host's server. */
 
 import type { ZodType } from 'zod';
-import { isReader } from '../../cluster/readers.ts';
 import type { BaseFacts, ServicePorts } from '../../engine/profile/profile.ts';
 import type { Files } from '../../host/files/port.ts';
 import { isFields } from '../../lib/json.ts';
@@ -11,6 +10,7 @@ import { known, lastKnown, type Reading, unknown } from '../../model/reading.ts'
 import type { Text } from '../../model/secret.ts';
 import type { Instant } from '../../model/time.ts';
 import type { UnitState } from '../../model/units.ts';
+import { isReader } from '../../protocol/record/readers.ts';
 import { attempt, unitOf, withinAfterStartup } from '../common/observe.ts';
 import { hasPreviousVersion } from '../common/previous-files.ts';
 import { memberSql } from '../mysql/accounts/client.ts';

@@ -1,9 +1,10 @@
 /** Connects to the raft leader's API for an operator's command, with this host's login and TLS. */
-import { isReader } from '../../cluster/readers.ts';
+
 import type { ServicePorts } from '../../engine/profile/profile.ts';
 import type { CallContext } from '../../model/call.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { Reading } from '../../model/reading.ts';
+import { isReader } from '../../protocol/record/readers.ts';
 import { leaderPlace, ownPlace, withAcceptedLogin } from './access.ts';
 import { type Api, ask, type Recovery, raftStatusSchema, recoveriesSchema } from './api.ts';
 import { apiAuth, type OrchestratorSecrets } from './desired-files.ts';

@@ -2,12 +2,13 @@
  * Keeps Orchestrator and the read replicas apart. It does not watch them, so it neither waits for one in a recovery nor starts one that
  * an operator has stopped. Their hosts run no Orchestrator, and ask the raft leader's. Pure.
  */
-import { isReader } from '../../cluster/readers.ts';
+
 import { raftReport } from '../../cluster/reports/raft.ts';
-import { knownVoters } from '../../cluster/voters/listed.ts';
 import type { BaseFacts } from '../../engine/profile/profile.ts';
 import type { AgentConfig } from '../../model/config.ts';
 import { known, lastKnown, type Reading, unknown } from '../../model/reading.ts';
+import { isReader } from '../../protocol/record/readers.ts';
+import { knownVoters } from '../../protocol/record/voters/listed.ts';
 import type { RaftStatus } from './api.ts';
 
 /** Without an address that a voter has, too: one of the two instances is gone. */

@@ -2,10 +2,11 @@
  * Keeps Orchestrator away from a standby cluster. That shares this cluster's accounts, so Orchestrator would discover its servers,
  * and stop or promote them in a recovery. Their addresses are not known here, so all but the members are ignored. Pure.
  */
-import { newestVoters } from '../../cluster/voters/listed.ts';
+
 import type { BaseFacts } from '../../engine/profile/profile.ts';
 import { lastKnown } from '../../model/reading.ts';
 import { sourceKey } from '../../model/source.ts';
+import { newestVoters } from '../../protocol/record/voters/listed.ts';
 
 /** The only addresses that Orchestrator may watch; undefined unless the secret has the login of a standby. */
 export const ownAddresses = ({ secrets, roles, members }: BaseFacts): readonly string[] | undefined => {

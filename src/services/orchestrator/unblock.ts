@@ -3,14 +3,14 @@
  * it does not know (recorded).
  */
 import * as z from 'zod';
-import { clusterPause, describeClusterPause } from '../../cluster/pause.ts';
-import { knownClaim } from '../../cluster/record/epochs.ts';
 import type { ServicePorts } from '../../engine/profile/profile.ts';
 import type { Unblocked, UnblockRequest } from '../../model/arbiter.ts';
 import type { CallContext } from '../../model/call.ts';
 import { OperatorError } from '../../model/errors.ts';
 import type { Facts } from '../../model/facts.ts';
 import { lastKnown, type Reading } from '../../model/reading.ts';
+import { knownClaim } from '../../protocol/record/epochs.ts';
+import { clusterPause, describeClusterPause } from '../../protocol/record/pause.ts';
 import {
   type Api,
   ask,

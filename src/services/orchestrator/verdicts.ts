@@ -1,10 +1,10 @@
 /** Turns observations of Orchestrator into health verdicts. What could not be read is unknown, never a failure. Pure. */
 
-import { nameOf, quorumOf } from '../../cluster/members/digest.ts';
 import type { Member } from '../../model/membership.ts';
 import type { Reading, Unknown } from '../../model/reading.ts';
 import { acknowledgeRecovery, enableRecoveries, runCycle, settleRecovery } from '../../model/remedies.ts';
 import type { VotersEntry } from '../../model/roles.ts';
+import { nameOf, quorumOf } from '../../protocol/record/digest.ts';
 import { type CheckVerdict, defineCheck } from '../common/check-verdict.ts';
 import { withCrash } from '../common/verdicts.ts';
 import { type BlockedRecovery, keyOf, type RaftStatus, type Recovery, type TopologyInstance } from './api.ts';

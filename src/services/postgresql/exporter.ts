@@ -1,8 +1,8 @@
 /** postgres_exporter: its collectors, and its role. */
 
 import { dirname } from 'node:path';
-import { serverReport } from '../../failover/role/server-report.ts';
 import { isAtLeast } from '../../lib/version.ts';
+import { serverReport } from '../../protocol/terms/server-report.ts';
 import { type ExporterKind, exporterUser } from '../common/exporter/exporter.ts';
 import type { ExportedDatabase } from '../common/exporter/index.ts';
 import type { ServerSeen } from '../common/exporter/observe.ts';

@@ -1,11 +1,11 @@
 /** Profile `postgresql`: one server beside an application, with its database and its user. */
 
-import { serviceReport } from '../../cluster/reports/service.ts';
 import type { Profile } from '../../engine/profile/profile.ts';
 import { hasPeers } from '../../model/config.ts';
 import { field } from '../../model/fields.ts';
 import { lastKnown } from '../../model/reading.ts';
 import { declareReport } from '../../model/report.ts';
+import { serviceReport } from '../../protocol/terms/service-report.ts';
 import { timed } from '../common/check-verdict.ts';
 import { programFiles } from '../common/desired-program.ts';
 import { withExporter } from '../common/exporter/index.ts';

@@ -1,8 +1,9 @@
 /** The application's login, from the options and the secret, and its URL. Pure. */
-import { serviceReport } from '../../cluster/reports/service.ts';
+
 import { databaseFactsOf } from '../../model/formed.ts';
 import type { Published } from '../../model/report.ts';
 import { encodeAll, type Secret, type SecretBundle, secretMatches, type Text } from '../../model/secret.ts';
+import { serviceReport } from '../../protocol/terms/service-report.ts';
 import { urlQuery } from '../common/url-tls.ts';
 import { memberTlsMode, sslModeOf } from './desired-tls.ts';
 import { defaultsOf, type Observed } from './observed.ts';

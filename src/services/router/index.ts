@@ -1,7 +1,7 @@
 /** Profile `router`: HAProxy, with one port for a cluster's primary and one for its replicas. */
 
-import { serviceReport } from '../../cluster/reports/service.ts';
 import type { Profile } from '../../engine/profile/profile.ts';
+import { serviceReport } from '../../protocol/terms/service-report.ts';
 import { timed } from '../common/check-verdict.ts';
 import { desired, filesOf } from './desired.ts';
 import { placesOf } from './haproxy.ts';

@@ -1,10 +1,6 @@
 /** What is worth an alert, as one host sees it. The texts leave the cluster, so they quote no server and no program. Pure. */
 
-import { quorumOf } from '../../cluster/members/digest.ts';
-import { activationOf, isSwitchover, lastFailover } from '../../cluster/record/epochs.ts';
-import { type LossVerdict, lossSummary, verdictOf } from '../../cluster/record/verdict.ts';
 import { isCheck } from '../../cluster/reports/pulsar-checks.ts';
-import { newestVoters } from '../../cluster/voters/listed.ts';
 import { counted } from '../../lib/style.ts';
 import { freeRatioOf, lowFreeRatio } from '../../model/disk-space.ts';
 import { highestUrgency, urgencyCodes } from '../../model/forecast.ts';
@@ -12,6 +8,10 @@ import type { Overview } from '../../model/overview.ts';
 import { isAccepted } from '../../model/premise.ts';
 import type { RoleRecord } from '../../model/roles.ts';
 import type { Verdict } from '../../model/verdict.ts';
+import { quorumOf } from '../../protocol/record/digest.ts';
+import { activationOf, isSwitchover, lastFailover } from '../../protocol/record/epochs.ts';
+import { type LossVerdict, lossSummary, verdictOf } from '../../protocol/record/verdict.ts';
+import { newestVoters } from '../../protocol/record/voters/listed.ts';
 import type { Alert } from './log.ts';
 
 export interface HostView {

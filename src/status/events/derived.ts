@@ -1,9 +1,10 @@
 /** The events that follow from what an agent keeps anyway: the role record, the alert log and its state. Pure. */
-import { isSwitchover } from '../../cluster/record/epochs.ts';
-import { type LossVerdict, lossSummary, verdictOf } from '../../cluster/record/verdict.ts';
+
 import { type ClusterEvent, keptEvents } from '../../model/event.ts';
 import type { ClaimEntry, RoleRecord, VotersEntry } from '../../model/roles.ts';
 import type { AgentState } from '../../model/state.ts';
+import { isSwitchover } from '../../protocol/record/epochs.ts';
+import { type LossVerdict, lossSummary, verdictOf } from '../../protocol/record/verdict.ts';
 import type { Alert } from '../alerts/log.ts';
 
 const moveText = (claim: ClaimEntry, before: ClaimEntry | undefined): string => {

@@ -1,13 +1,14 @@
 /** What a replica has received and not applied yet, and about how long that will take. Pure. */
-import { backlogReport } from '../../failover/backlog/report.ts';
-import { awaitedBacklog } from '../../failover/backlog/successors.ts';
-import type { ServerReport } from '../../failover/role/server-report.ts';
-import { serverReport } from '../../failover/role/server-report.ts';
-import { successorLagSeconds } from '../../failover/role/voters.ts';
-import { statusesOf } from '../../failover/switchover/snapshot.ts';
+
 import { showDuration } from '../../lib/quantity.ts';
 import { counted } from '../../lib/style.ts';
 import type { OverviewBacklog } from '../../model/overview.ts';
+import { backlogReport } from '../../operations/backlog/report.ts';
+import { awaitedBacklog } from '../../operations/backlog/successors.ts';
+import { statusesOf } from '../../operations/switchover/snapshot.ts';
+import type { ServerReport } from '../../protocol/terms/server-report.ts';
+import { serverReport } from '../../protocol/terms/server-report.ts';
+import { successorLagSeconds } from '../../protocol/terms/voters.ts';
 import type { Host, OverviewInput } from './input.ts';
 
 export interface Backlog {

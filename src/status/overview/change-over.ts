@@ -1,9 +1,10 @@
 /** What the overview says of a change-over that is coming or under way, and of agents that have to be upgraded. Pure. */
-import { hasSafeDefaults, isOutdatedAgent } from '../../cluster/record/change-over.ts';
-import { changeOverObstacle, comingChanges } from '../../failover/change-over/decide.ts';
-import { type Change, changeOverReport } from '../../failover/change-over/report.ts';
+
 import { lastKnown } from '../../model/reading.ts';
 import { docPage } from '../../model/remedies.ts';
+import { changeOverObstacle, comingChanges } from '../../operations/change-over/decide.ts';
+import { hasSafeDefaults, isOutdatedAgent } from '../../protocol/record/change-over.ts';
+import { type Change, changeOverReport } from '../../protocol/terms/change-over-report.ts';
 import type { Host, OverviewInput } from './input.ts';
 
 /** `keeps` and `gives` are the options that settle the matter at once. */

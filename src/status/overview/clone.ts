@@ -1,9 +1,10 @@
 /** What the overview says of a clone. Pure. */
-import { serviceReport } from '../../cluster/reports/service.ts';
+
 import { showMoment } from '../../lib/moment.ts';
 import type { CloneRecord, Disabled } from '../../model/clone-record.ts';
 import type { Overview } from '../../model/overview.ts';
 import { docPage } from '../../model/remedies.ts';
+import { serviceReport } from '../../protocol/terms/service-report.ts';
 import type { Host } from './input.ts';
 
 const shownNames = 3;

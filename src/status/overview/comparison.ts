@@ -1,11 +1,12 @@
 /** What the overview says of comparisons: members that differ, those that await one, and when they were last equal. Pure. */
-import { type ComparisonReport, comparisonReport } from '../../failover/role/comparison-report.ts';
-import { serverReport } from '../../failover/role/server-report.ts';
+
 import { showDuration } from '../../lib/quantity.ts';
 import { someNames } from '../../lib/some-names.ts';
 import { agreedOn } from '../../model/comparison.ts';
 import type { Warning } from '../../model/overview.ts';
 import { noAction } from '../../model/remedies.ts';
+import { type ComparisonReport, comparisonReport } from '../../protocol/terms/comparison-report.ts';
+import { serverReport } from '../../protocol/terms/server-report.ts';
 import type { Finding } from './causes.ts';
 import { type Host, type OverviewInput, onHost, problemOf } from './input.ts';
 import { haltOf } from './server-problems.ts';

@@ -1,6 +1,7 @@
 /** Hosts that could not install the tool for copies. They serve and fail over without it, so that is a remark and no problem. Pure. */
-import { serverReport } from '../../failover/role/server-report.ts';
+
 import type { HealthSummary } from '../../model/peer.ts';
+import { serverReport } from '../../protocol/terms/server-report.ts';
 import type { Host, OwnDetails } from './input.ts';
 
 type Stage = Pick<HealthSummary['stages'][number], 'name' | 'result'>;

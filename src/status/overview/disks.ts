@@ -1,8 +1,9 @@
 /** What the overview says of a stalled disk, and of commits that hang. Pure. */
-import { diskReport } from '../../failover/disk/report.ts';
-import { serverReport } from '../../failover/role/server-report.ts';
+
 import { shellWord } from '../../lib/shell.ts';
 import type { OverviewMember } from '../../model/overview.ts';
+import { diskReport } from '../../protocol/terms/disk-report.ts';
+import { serverReport } from '../../protocol/terms/server-report.ts';
 import { type Finding, on } from './causes.ts';
 import { type ClusterEvaluation, type Host, onHost, problemOf } from './input.ts';
 

@@ -1,12 +1,12 @@
 /** Remarks on a durability that is not the one in force, and what the change waits for. Pure. */
 
-import { changeOverReport } from '../../failover/change-over/report.ts';
-import { acknowledgersOf, type Reports } from '../../failover/drill/acknowledgers.ts';
-import { reasonsOf } from '../../failover/drill/lossless.ts';
-import type { Durability } from '../../failover/lossless/origin.ts';
-import type { DurabilityReport } from '../../failover/lossless/report.ts';
-import { serverReport } from '../../failover/role/server-report.ts';
 import type { DrillSettings } from '../../model/drill.ts';
+import { acknowledgersOf, type Reports } from '../../operations/drill/acknowledgers.ts';
+import { reasonsOf } from '../../operations/drill/lossless.ts';
+import { changeOverReport } from '../../protocol/terms/change-over-report.ts';
+import type { DurabilityReport } from '../../protocol/terms/durability-report.ts';
+import type { Durability } from '../../protocol/terms/origin.ts';
+import { serverReport } from '../../protocol/terms/server-report.ts';
 import type { Host } from './input.ts';
 import type { Server } from './servers.ts';
 

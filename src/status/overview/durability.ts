@@ -1,9 +1,9 @@
 /** What a cluster does to keep its commits: what is in force, what that gives up, and whether commits wait. Pure. */
 
-import { type Acknowledgers, acknowledgersOf, countWitnesses } from '../../failover/drill/acknowledgers.ts';
-import type { DurabilityReport } from '../../failover/lossless/report.ts';
 import type { OverviewDurability } from '../../model/overview.ts';
 import { runCycle } from '../../model/remedies.ts';
+import { type Acknowledgers, acknowledgersOf, countWitnesses } from '../../operations/drill/acknowledgers.ts';
+import type { DurabilityReport } from '../../protocol/terms/durability-report.ts';
 import { type Cause, type Finding, on } from './causes.ts';
 import { awaitsSemiSync, type DurabilityInput, reportOf } from './durability-remarks.ts';
 import { onHost, problemOf } from './input.ts';

@@ -1,7 +1,6 @@
 /** Builds the overview of the cluster from the status that its agents publish. Pure. */
 
 import { type HostNames, withNames } from '../../cluster/members/names.ts';
-import { clusterPause } from '../../cluster/pause.ts';
 import { counted } from '../../lib/style.ts';
 import { keysWithOther } from '../../model/key-names.ts';
 import { replaceWeakKeys, weakness } from '../../model/key-strength.ts';
@@ -10,6 +9,7 @@ import type { Overview, OverviewMember, Problem, Warning } from '../../model/ove
 import { lastKnown } from '../../model/reading.ts';
 import { docPage, restoreAccess } from '../../model/remedies.ts';
 import type { Outcome } from '../../model/verdict.ts';
+import { clusterPause } from '../../protocol/record/pause.ts';
 import { evaluateAlone } from './alone.ts';
 import { type Cause, type Finding, withCauses } from './causes.ts';
 import { withClone } from './clone.ts';

@@ -2,10 +2,7 @@
 
 import { type Named, namesOf } from '../../cluster/members/names.ts';
 import { raftReport } from '../../cluster/reports/raft.ts';
-import { serviceReport } from '../../cluster/reports/service.ts';
 import { zookeeperReport } from '../../cluster/reports/zookeeper.ts';
-import type { DrillInput } from '../../failover/drill/case.ts';
-import { statusesOf } from '../../failover/switchover/snapshot.ts';
 import type { AgentConfig } from '../../model/config.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { ServiceRecords } from '../../model/footprint.ts';
@@ -16,6 +13,9 @@ import type { StageResult } from '../../model/plan.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { ReplicatedDatabase } from '../../model/replicated.ts';
 import type { Verdict } from '../../model/verdict.ts';
+import type { DrillInput } from '../../operations/drill/case.ts';
+import { statusesOf } from '../../operations/switchover/snapshot.ts';
+import { serviceReport } from '../../protocol/terms/service-report.ts';
 import type { Finding } from './causes.ts';
 import type { ServicesInput } from './services.ts';
 

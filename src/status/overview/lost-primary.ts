@@ -1,7 +1,8 @@
 /** What the overview says of a primary whose agent does not answer: before it is replaced, and after. Pure. */
-import { activationOf, lastActivated } from '../../cluster/record/epochs.ts';
-import { serverReport } from '../../failover/role/server-report.ts';
+
 import { lastKnown } from '../../model/reading.ts';
+import { activationOf, lastActivated } from '../../protocol/record/epochs.ts';
+import { serverReport } from '../../protocol/terms/server-report.ts';
 import type { Host, OverviewInput } from './input.ts';
 import { roughly } from './service-table.ts';
 

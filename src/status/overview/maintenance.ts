@@ -1,7 +1,8 @@
 /** The restarts of all hosts that are pending for a maintenance window. Pure. */
-import { maintenanceObstacle, needsSwitchover } from '../../failover/switchover/maintenance.ts';
+
 import { isOpen, showWindow } from '../../model/maintenance.ts';
 import type { OverviewMaintenance } from '../../model/overview.ts';
+import { maintenanceObstacle, needsSwitchover } from '../../operations/switchover/maintenance.ts';
 import type { Host, OverviewInput } from './input.ts';
 
 export const maintenanceOf = (

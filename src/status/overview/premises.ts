@@ -1,8 +1,9 @@
 /** What the overview says while a premise of lossless failover is broken (docs/premises.md). Pure. */
-import { premisesReport, whyDiffers } from '../../failover/premises/report.ts';
+
 import type { OverviewPremise, Warning } from '../../model/overview.ts';
 import { type BrokenPremise, isAccepted } from '../../model/premise.ts';
 import type { ClaimEntry } from '../../model/roles.ts';
+import { premisesReport, whyDiffers } from '../../protocol/terms/premises-report.ts';
 import type { Finding } from './causes.ts';
 import { type Host, onHost } from './input.ts';
 import type { Server } from './servers.ts';

@@ -1,11 +1,11 @@
 /** The problems that any host can have, in its agent, its stages, its checks. Pure. */
 
-import { serviceReport } from '../../cluster/reports/service.ts';
-import { serverReport } from '../../failover/role/server-report.ts';
 import type { OverviewMember, Problem } from '../../model/overview.ts';
 import type { FailingCheck, HealthSummary, PeerStatus, Reasons } from '../../model/peer.ts';
 import { docPage, noAction, reloadAgent, runCycle } from '../../model/remedies.ts';
 import { staleAfterMs } from '../../model/report.ts';
+import { serverReport } from '../../protocol/terms/server-report.ts';
+import { serviceReport } from '../../protocol/terms/service-report.ts';
 import { type Finding, on, type ProblemKind } from './causes.ts';
 import { lacksCopyTool } from './copy-tool.ts';
 import { type Host, type OverviewInput, onHost, problemOf, reasonsAt } from './input.ts';

@@ -1,8 +1,9 @@
 /** How the read replicas and the delayed one are shown among the servers. Pure. */
-import { serviceReport } from '../../cluster/reports/service.ts';
-import { serverReport } from '../../failover/role/server-report.ts';
+
 import { showDuration } from '../../lib/quantity.ts';
 import { noAction } from '../../model/remedies.ts';
+import { serverReport } from '../../protocol/terms/server-report.ts';
+import { serviceReport } from '../../protocol/terms/service-report.ts';
 import { findingOf } from './server-problems.ts';
 import type { Server } from './servers.ts';
 

@@ -1,10 +1,11 @@
 /** Warns for a day of each change of primary that may have lost acknowledged commits. Pure. */
-import { activationOf, isSwitchover } from '../../cluster/record/epochs.ts';
-import { lossSummary, verdictOf } from '../../cluster/record/verdict.ts';
+
 import { showDuration } from '../../lib/quantity.ts';
 import type { Warning } from '../../model/overview.ts';
 import { isAccepted } from '../../model/premise.ts';
 import type { RoleRecord } from '../../model/roles.ts';
+import { activationOf, isSwitchover } from '../../protocol/record/epochs.ts';
+import { lossSummary, verdictOf } from '../../protocol/record/verdict.ts';
 import type { Host } from './input.ts';
 
 const shownMs = 86_400_000;

@@ -1,13 +1,13 @@
 /** A cluster with one primary: who writes, who streams, and what its loss would cost. Pure. */
 
-import { quorumOf } from '../../cluster/members/digest.ts';
-import { clusterPause } from '../../cluster/pause.ts';
-import { activationOf, highestClaim } from '../../cluster/record/epochs.ts';
-import { newestVoters } from '../../cluster/voters/listed.ts';
-import { bansOf } from '../../failover/drill/blocks.ts';
-import { statusesOf } from '../../failover/switchover/snapshot.ts';
 import { lastKnown } from '../../model/reading.ts';
 import { docPage, noAction } from '../../model/remedies.ts';
+import { bansOf } from '../../operations/drill/blocks.ts';
+import { statusesOf } from '../../operations/switchover/snapshot.ts';
+import { quorumOf } from '../../protocol/record/digest.ts';
+import { activationOf, highestClaim } from '../../protocol/record/epochs.ts';
+import { clusterPause } from '../../protocol/record/pause.ts';
+import { newestVoters } from '../../protocol/record/voters/listed.ts';
 import { catchingUpText, evaluateBacklog } from './backlog.ts';
 import { on } from './causes.ts';
 import { changeOverRemarks } from './change-over.ts';

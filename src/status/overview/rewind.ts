@@ -1,8 +1,9 @@
 /** A cluster that is being rewound has no database for a while, and nobody has to mend that. Pure. */
-import { lastActivated } from '../../cluster/record/epochs.ts';
+
 import { lastKnown } from '../../model/reading.ts';
 import { noAction } from '../../model/remedies.ts';
 import { lineageOf, rewindIn } from '../../model/rewind.ts';
+import { lastActivated } from '../../protocol/record/epochs.ts';
 import type { Finding } from './causes.ts';
 import type { ClusterEvaluation, OverviewInput } from './input.ts';
 

@@ -1,8 +1,9 @@
 /** What can be wrong with a database server, what would explain it, and the command that fixes it. Pure. */
-import { lacksData } from '../../failover/drill/acknowledgers.ts';
-import { serverReport } from '../../failover/role/server-report.ts';
+
 import type { Problem } from '../../model/overview.ts';
 import { noAction, runCycle } from '../../model/remedies.ts';
+import { lacksData } from '../../operations/drill/acknowledgers.ts';
+import { serverReport } from '../../protocol/terms/server-report.ts';
 import { type Backlog, backlogOf } from './backlog.ts';
 import { type Cause, type Finding, on, type ProblemKind } from './causes.ts';
 import { type Host, type OverviewInput, onHost, problemOf, reasonsAt } from './input.ts';

@@ -1,10 +1,10 @@
 /** Each database server beside the recorded primary: what it does now, and what is wrong with that. Pure. */
 
-import { describeStandstill, standstillReport } from '../../failover/backlog/standstill.ts';
 import { refusalChecks } from '../../model/forecast.ts';
 import type { OverviewMember } from '../../model/overview.ts';
 import { endLag } from '../../model/remedies.ts';
 import { maxLagSeconds } from '../../model/verdict.ts';
+import { describeStandstill, standstillReport } from '../../operations/backlog/standstill.ts';
 import type { Finding } from './causes.ts';
 import { isDiskStalled } from './disks.ts';
 import { type Host, type OverviewInput, onHost, partsOf } from './input.ts';

@@ -1,7 +1,8 @@
 /** What the overview says of a standby's source. Pure. */
-import { serverReport } from '../../failover/role/server-report.ts';
+
 import type { Overview } from '../../model/overview.ts';
 import type { SourceStatus } from '../../model/source.ts';
+import { serverReport } from '../../protocol/terms/server-report.ts';
 import type { Host } from './input.ts';
 
 export const sourceOf = (primary: Host | undefined, service: string): SourceStatus | undefined =>

@@ -1,13 +1,13 @@
 /** Whether the loss of a writable primary would be survived now, and the sentence for it. Pure. */
 
-import { quorumOf } from '../../cluster/members/digest.ts';
-import { electedLate } from '../../failover/drill/backstop.ts';
-import { outlookOf } from '../../failover/drill/decide.ts';
-import { notLosslessYet } from '../../failover/election/outage.ts';
-import { adminPortReport } from '../../failover/role/admin-port-report.ts';
-import { serverReport, serviceOf } from '../../failover/role/server-report.ts';
 import type { Block } from '../../model/drill.ts';
 import { docPage, runCycle } from '../../model/remedies.ts';
+import { electedLate } from '../../operations/drill/backstop.ts';
+import { outlookOf } from '../../operations/drill/decide.ts';
+import { quorumOf } from '../../protocol/record/digest.ts';
+import { notLosslessYet } from '../../protocol/succession/election/outage.ts';
+import { adminPortReport } from '../../protocol/terms/admin-port-report.ts';
+import { serverReport, serviceOf } from '../../protocol/terms/server-report.ts';
 import { type Cause, type Finding, on } from './causes.ts';
 import { type Host, hostsOf, type OverviewInput, onHost } from './input.ts';
 import { isStuck } from './problems.ts';

@@ -1,7 +1,7 @@
 /** The remark on an upgrade of the servers that has not ended. Pure. */
-import { upgradeClusterOf } from '../../failover/upgrade/cluster.ts';
-import { upgradeStatusReport } from '../../failover/upgrade/order.ts';
-import { upgradeReport, upgradeSentence } from '../../failover/upgrade/report.ts';
+import { upgradeClusterOf } from '../../operations/upgrade/cluster.ts';
+import { upgradeStatusReport } from '../../operations/upgrade/order.ts';
+import { upgradeReport, upgradeSentence } from '../../operations/upgrade/report.ts';
 import type { OverviewInput } from './input.ts';
 
 export const upgradeRemarks = ({ facts, own }: OverviewInput, service: string): readonly string[] => {

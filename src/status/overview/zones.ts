@@ -1,7 +1,8 @@
 /** Whether the loss of an availability zone would be survived. It is a warning, and never changes the verdict. Pure. */
-import { quorumOf } from '../../cluster/members/digest.ts';
+
 import type { Overview, Warning } from '../../model/overview.ts';
 import { docPage } from '../../model/remedies.ts';
+import { quorumOf } from '../../protocol/record/digest.ts';
 import type { Host, ZoneRisk } from './input.ts';
 
 /** A static member has no zone. */

@@ -1,8 +1,9 @@
 /** The last changes of the primary as phases with durations: what the page draws as bars. Pure. */
-import { isSwitchover } from '../../cluster/record/epochs.ts';
-import type { EpochReport } from '../../failover/history/epochs.ts';
-import { timelineOf } from '../../failover/history/timeline.ts';
+
 import type { OverviewMember } from '../../model/overview.ts';
+import type { EpochReport } from '../../operations/history/epochs.ts';
+import { timelineOf } from '../../operations/history/timeline.ts';
+import { isSwitchover } from '../../protocol/record/epochs.ts';
 import type { Move, Phase, PhaseName } from './data.ts';
 
 const shown = 5;

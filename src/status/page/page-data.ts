@@ -1,7 +1,7 @@
 /** Puts together what the page is sent. The daemon loads this when a page first asks. Pure. */
 
-import type { EpochReport } from '../../failover/history/epochs.ts';
 import type { Overview } from '../../model/overview.ts';
+import type { EpochReport } from '../../operations/history/epochs.ts';
 import { headline } from '../overview/text.ts';
 import { type PageData, pageSchema } from './data.ts';
 import { movesOf } from './moves.ts';

@@ -1,8 +1,6 @@
 /** Where the secret is, and which of its values each member has applied: `agent keys`. It has no value itself. Pure. */
-import { countedMembers } from '../../cluster/members/digest.ts';
+
 import type { HostNames } from '../../cluster/members/names.ts';
-import { serviceReport } from '../../cluster/reports/service.ts';
-import { voterIds } from '../../cluster/voters/listed.ts';
 import type { BoundService } from '../../engine/profile/bind.ts';
 import { columns } from '../../lib/columns.ts';
 import { type AgentConfig, hasPeers } from '../../model/config.ts';
@@ -11,6 +9,9 @@ import { keysWithOther } from '../../model/key-names.ts';
 import type { KeysStatus, PeerStatus } from '../../model/peer.ts';
 import { lastKnown } from '../../model/reading.ts';
 import type { WeakKey } from '../../model/secret.ts';
+import { countedMembers } from '../../protocol/record/digest.ts';
+import { voterIds } from '../../protocol/record/voters/listed.ts';
+import { serviceReport } from '../../protocol/terms/service-report.ts';
 
 export interface MemberKeys {
   readonly name: string;

@@ -1,14 +1,14 @@
 /** The other members' agents, and the status that they publish: `agent peers`. */
 
 import type { HostNames } from '../../cluster/members/names.ts';
-import { clusterPause } from '../../cluster/pause.ts';
-import { newestVoters } from '../../cluster/voters/listed.ts';
 import { columns } from '../../lib/columns.ts';
 import { showDuration } from '../../lib/quantity.ts';
 import { counted, type Style } from '../../lib/style.ts';
 import type { Facts } from '../../model/facts.ts';
 import type { PeerAnswer, PeerStatus } from '../../model/peer.ts';
 import { lastKnown } from '../../model/reading.ts';
+import { clusterPause } from '../../protocol/record/pause.ts';
+import { newestVoters } from '../../protocol/record/voters/listed.ts';
 import { type ClusterPauseView, clusterPauseLines, clusterPauseView } from './cluster-pause.ts';
 
 export interface PeersReport {

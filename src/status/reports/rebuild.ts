@@ -3,11 +3,11 @@
  * new data, and the progress. Pure.
  */
 
-import { objectionText } from '../../failover/switchover/report.ts';
 import { showDuration, showSize } from '../../lib/quantity.ts';
 import type { RebuildDecision, RebuildPlan, RebuildStep } from '../../model/rebuild.ts';
 import type { Voter } from '../../model/roles.ts';
 import type { Objection } from '../../model/switchover.ts';
+import { objectionText } from '../../operations/switchover/report.ts';
 import { hasRoom, keepsData, newBytes, noRoom, type RebuildRoom } from './rebuild-room.ts';
 
 export interface RebuildReport {

@@ -1,9 +1,9 @@
 /** Two hosts decide by the same reading and claim at the same moment, many times over: the store lets one have it. */
 import { expect, it } from 'vitest';
 import { decideOnce } from '../../../src/cluster/once.ts';
-import { decodeRecord, encode, type RecordEntry } from '../../../src/cluster/record/entries.ts';
 import { decideSlot } from '../../../src/cluster/slots/decide.ts';
 import { known } from '../../../src/model/reading.ts';
+import { decodeRecord, encode, type RecordEntry } from '../../../src/protocol/record/entries.ts';
 import type { RoleStore, StoreEntry } from '../../../src/providers/role-store/port.ts';
 import { within } from '../../support/contract/limits.ts';
 import { identity, instant, list, member, voters } from '../../support/membership/build.ts';

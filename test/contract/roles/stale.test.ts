@@ -1,10 +1,10 @@
 /** An SSM that is behind for as long as it likes: no writer keeps its lease by it (the lease rule in docs/internals/protocol.md). */
 import { expect, it } from 'vitest';
-import { decodeRecord, encode } from '../../../src/cluster/record/entries.ts';
-import { requestRenewal } from '../../../src/failover/guard/renewal.ts';
-import { fenceEnd } from '../../../src/failover/lease/terms.ts';
+import { requestRenewal } from '../../../src/guard/renewal.ts';
 import { systemClock } from '../../../src/host/clock/system.ts';
 import { defaultTerms } from '../../../src/model/lease.ts';
+import { fenceEnd } from '../../../src/protocol/lease/terms.ts';
+import { decodeRecord, encode } from '../../../src/protocol/record/entries.ts';
 import { createSsmStore } from '../../../src/providers/role-store/ssm.ts';
 import * as by from '../../support/builders/mysql.ts';
 import { living, stateWith } from '../../support/builders/mysql-stages.ts';

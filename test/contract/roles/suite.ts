@@ -1,10 +1,10 @@
 /** What every role store promises (the record rule in docs/internals/protocol.md). */
 
 import { describe, expect, it } from 'vitest';
-import { encode } from '../../../src/cluster/record/entries.ts';
 import { createIfOurs } from '../../../src/engine/apply/create-entry.ts';
-import { holderTerms } from '../../../src/failover/lease/terms.ts';
 import type { ClaimEntry } from '../../../src/model/roles.ts';
+import { holderTerms } from '../../../src/protocol/lease/terms.ts';
+import { encode } from '../../../src/protocol/record/entries.ts';
 import type { RoleStore } from '../../../src/providers/role-store/port.ts';
 import { type Harness, shared } from '../../support/contract/harness.ts';
 import { abortDuring, expectFault, timed, within } from '../../support/contract/limits.ts';

@@ -2,8 +2,8 @@
 import { mkdtempSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it } from 'vitest';
+import { lastReadingBy } from '../../../src/guard/fence/last-reading.ts';
 import { systemClock } from '../../../src/host/clock/system.ts';
-import { lastReadingBy } from '../../../src/host/fence/last-reading.ts';
 import { diskFiles } from '../../../src/host/files/disk.ts';
 import { mysql2Sql } from '../../../src/host/sql/mysql2.ts';
 import type { Fenceable } from '../../../src/model/lease.ts';

@@ -1,6 +1,6 @@
 /** A real replica whose host is about to stop leaves the in-sync set without the primary's usual patience, and stops acknowledging. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { stopStep } from '../../../src/failover/in-sync/planned-stop.ts';
+import { stopStep } from '../../../src/operations/members/planned-stop.ts';
 import { notedSet } from '../../../src/services/common/replication/in-sync.ts';
 import { first, until } from '../../support/mysql/ask.ts';
 import { imagePrograms } from '../../support/mysql/image-programs.ts';

@@ -5,9 +5,9 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { folderInMemory } from '../../../lab/in-memory.ts';
-import { encode } from '../../../src/cluster/record/entries.ts';
 import { stateDirectory } from '../../../src/model/places.ts';
 import { Secret } from '../../../src/model/secret.ts';
+import { encode } from '../../../src/protocol/record/entries.ts';
 import { bundle, openedEntry, writerEntry } from '../../support/builders/mysql.ts';
 import { complete, lossless } from '../../support/builders/rejoin.ts';
 import { column, first, outcomes, until } from '../../support/mysql/ask.ts';

@@ -1,7 +1,7 @@
 /** What a pool's requests see when a real primary closes their sessions and becomes read-only. */
 import { describe, expect, it } from 'vitest';
 import { describeRequests, faultsOfRequests, noFaults, startRequests } from '../../../lab/client/requests.ts';
-import { fenceServer } from '../../../src/failover/guard/fence.ts';
+import { fenceServer } from '../../../src/guard/fence/server.ts';
 import { sessionCloser } from '../../../src/host/sessions/close.ts';
 import { disconnecting } from '../../../src/services/mysql/dialect/fencing.ts';
 import { until } from '../../support/mysql/ask.ts';

@@ -6,7 +6,7 @@ import { ensureMariadbPlugins } from '../../../lab/apt.ts';
 import { sourceAccount, sourceLogin } from '../../../lab/cluster/standby.ts';
 import { folderInMemory } from '../../../lab/in-memory.ts';
 import { withProgressFile } from '../../../src/backup/mysql/seed/progress.ts';
-import { fenceServer } from '../../../src/failover/guard/fence.ts';
+import { fenceServer } from '../../../src/guard/fence/server.ts';
 import { Secret } from '../../../src/model/secret.ts';
 import { compare } from '../../../src/moving-in/mysql/compare.ts';
 import { cutOver, demote, untilArrived } from '../../../src/moving-in/mysql/cutover.ts';

@@ -1,9 +1,9 @@
 /** A real subscription with PostgreSQL's defaults comes to wait for a replica, and no event trigger runs for that. */
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { premisesReport } from '../../../src/failover/premises/report.ts';
 import type { Sql } from '../../../src/host/sql/port.ts';
 import { withPostgres } from '../../../src/host/sql/postgres.ts';
+import { premisesReport } from '../../../src/protocol/terms/premises-report.ts';
 import { withWaivers } from '../../../src/services/common/premises/option.ts';
 import { hastySubscriptions } from '../../../src/services/postgresql/premises/findings.ts';
 import { readPremises } from '../../../src/services/postgresql/premises/observe.ts';

@@ -1,9 +1,10 @@
 /** What the agent beside raft's leader does: host 1 leads, epoch 1 was its own, epoch 2 is host 2's and active. */
-import { holderTerms } from '../../../src/failover/lease/terms.ts';
+
 import type { Facts } from '../../../src/model/facts.ts';
 import { known } from '../../../src/model/reading.ts';
 import type { ActivationEntry, ClaimEntry } from '../../../src/model/roles.ts';
 import type { DesiredStage } from '../../../src/model/want.ts';
+import { holderTerms } from '../../../src/protocol/lease/terms.ts';
 import type { Recovery, TopologyInstance } from '../../../src/services/orchestrator/api.ts';
 import { desired } from '../../../src/services/orchestrator/desired.ts';
 import type { Observed } from '../../../src/services/orchestrator/observe.ts';

@@ -1,10 +1,11 @@
 /** A lossless cluster by hand: i-1 activated epoch 1, and is unreachable unless a test lets it answer. Sets are lists of words. */
-import type { DurabilityOption } from '../../../src/failover/lossless/origin.ts';
-import type { DurabilityReport } from '../../../src/failover/lossless/report.ts';
-import type { LocalServer, RoleInput } from '../../../src/failover/role/types.ts';
+
 import type { JsonObject } from '../../../src/model/json.ts';
 import type { PeerAnswer, PeerStatus } from '../../../src/model/peer.ts';
 import type { RoleRecord } from '../../../src/model/roles.ts';
+import type { DurabilityReport } from '../../../src/protocol/terms/durability-report.ts';
+import type { DurabilityOption } from '../../../src/protocol/terms/origin.ts';
+import type { LocalServer, RoleInput } from '../../../src/protocol/terms/types.ts';
 import * as by from './mysql.ts';
 import { arbiter, roleInput } from './role.ts';
 

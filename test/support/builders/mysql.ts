@@ -1,6 +1,5 @@
 /** Facts about a cluster of database servers, by hand: three members unless said otherwise, everything well. */
 
-import { digest } from '../../../src/cluster/members/digest.ts';
 import type { AgentConfig } from '../../../src/model/config.ts';
 import type { Facts } from '../../../src/model/facts.ts';
 import type { JsonObject } from '../../../src/model/json.ts';
@@ -13,6 +12,7 @@ import { changeOverTask, type OnceEntry } from '../../../src/model/roles.ts';
 import { Secret, type SecretBundle } from '../../../src/model/secret.ts';
 import { emptyState } from '../../../src/model/state.ts';
 import type { UnitState } from '../../../src/model/units.ts';
+import { digest } from '../../../src/protocol/record/digest.ts';
 import type { Marker } from '../../../src/services/mysql/datadir/marker.ts';
 import type { DatadirState, Observed, ServerState } from '../../../src/services/mysql/observed.ts';
 import { clusterConfig, defaultConfig } from './config.ts';

@@ -1,6 +1,7 @@
 /** A primary that is gone and has no successor: i-1 held epoch 1 and is terminated, i-3 is there, this host is i-2. */
-import type { RoleInput } from '../../../src/failover/role/types.ts';
+
 import { known } from '../../../src/model/reading.ts';
+import type { RoleInput } from '../../../src/protocol/terms/types.ts';
 import * as by from './mysql.ts';
 import { arbiter, type RoleCase, roleInput } from './role.ts';
 

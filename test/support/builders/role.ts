@@ -1,12 +1,12 @@
 /** What a decision about a role looks at, by hand: this host's server is read-only, and everything is well. */
 
-import { digest } from '../../../src/cluster/members/digest.ts';
-import { decideVoters } from '../../../src/cluster/voters/voters.ts';
-import type { Gtids, LocalServer, RoleInput } from '../../../src/failover/role/types.ts';
 import type { ArbiterView, SeenRecovery, SeenServer } from '../../../src/model/arbiter.ts';
 import type { Facts } from '../../../src/model/facts.ts';
 import { known, type Reading } from '../../../src/model/reading.ts';
 import type { RoleRecord } from '../../../src/model/roles.ts';
+import { digest } from '../../../src/protocol/record/digest.ts';
+import { decideVoters } from '../../../src/protocol/record/voters/voters.ts';
+import type { Gtids, LocalServer, RoleInput } from '../../../src/protocol/terms/types.ts';
 import * as by from './mysql.ts';
 
 /** A set of transactions is a list of words. */

@@ -1,11 +1,12 @@
 /** Before a switchover: i-1 writes in epoch 1 and is well, i-2 and i-3 follow it; this host is i-3 by default. */
-import type { SwitchoverInput } from '../../../src/failover/switchover/snapshot.ts';
+
 import type { SeenRecovery, SeenServer } from '../../../src/model/arbiter.ts';
 import type { Facts } from '../../../src/model/facts.ts';
 import type { JsonObject } from '../../../src/model/json.ts';
 import type { PeerStatus } from '../../../src/model/peer.ts';
 import { known } from '../../../src/model/reading.ts';
 import type { FindErrant, SwitchoverPlan } from '../../../src/model/switchover.ts';
+import type { SwitchoverInput } from '../../../src/operations/switchover/snapshot.ts';
 import * as by from './mysql.ts';
 import { arbiter, seen, words } from './role.ts';
 

@@ -1,6 +1,5 @@
 /** Agents whose services elect no leader, each with its real cycle and engine, on one store in memory. */
 
-import { decodeRecord } from '../../../src/cluster/record/entries.ts';
 import { Cycle } from '../../../src/engine/cycle/cycle.ts';
 import { Governor } from '../../../src/engine/cycle/governor.ts';
 import type { Collector } from '../../../src/engine/facts/collect.ts';
@@ -9,6 +8,7 @@ import type { Engine } from '../../../src/engine/pass-deps.ts';
 import { makePlan } from '../../../src/engine/plan/make.ts';
 import { known } from '../../../src/model/reading.ts';
 import type { UnitWant, Want } from '../../../src/model/want.ts';
+import { decodeRecord } from '../../../src/protocol/record/entries.ts';
 import { facts } from '../../unit/status/reports/sample.ts';
 import { EngineHost } from '../engine/host.ts';
 import { service, stage } from '../engine/wants.ts';

@@ -17,7 +17,7 @@ import { promisify } from 'node:util';
 import { createConnection } from 'mysql2/promise';
 import { vi } from 'vitest';
 import { ensureBuild } from '../../../lab/build.ts';
-import { tmpfsLease } from '../../../src/host/lease/tmpfs.ts';
+import { tmpfsLease } from '../../../src/guard/lease-file/tmpfs.ts';
 import { bootTimeMs } from '../../../src/host/native/boottime.ts';
 import type { Guarded } from '../../../src/model/lease.ts';
 import { fencingSql } from '../../../src/services/mysql/dialect/fencing.ts';

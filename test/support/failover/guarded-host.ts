@@ -3,12 +3,11 @@
  * server that restarts, agents that die or hang, and the fencing unit. In steps of 100 ms.
  */
 
-import type { FenceResult } from '../../../src/failover/guard/fence.ts';
-import type { Guard, LatestPass } from '../../../src/failover/guard/guard.ts';
-import type { RenewalResult } from '../../../src/failover/lease/decide.ts';
-import { killTime, watchdogMs } from '../../../src/failover/lease/terms.ts';
-
+import type { FenceResult } from '../../../src/guard/fence/server.ts';
+import type { Guard, LatestPass } from '../../../src/guard/guard.ts';
 import { defaultTerms as terms } from '../../../src/model/lease.ts';
+import type { RenewalResult } from '../../../src/protocol/lease/decide.ts';
+import { killTime, watchdogMs } from '../../../src/protocol/lease/terms.ts';
 import { FakeClock } from '../fakes/clock.ts';
 import { FakeLeaseFile, guardedServer, guardIn, proved, unproved } from '../fakes/guard.ts';
 import { type Chance, chanceOf } from './model/chance.ts';

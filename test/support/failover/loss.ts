@@ -25,7 +25,7 @@ import { copyPrograms } from '../../../lab/cluster/next.ts';
 import { topEpoch } from '../../../lab/cluster/record.ts';
 import { primaryHostOf, untilTopologyIs } from '../../../lab/cluster/standing.ts';
 import { timelineOf } from '../../../lab/cluster/timeline.ts';
-import type { TimelineEntry } from '../../../src/failover/history/timeline.ts';
+import type { TimelineEntry } from '../../../src/operations/history/timeline.ts';
 import { untilAgreed } from './agreement.ts';
 
 const toldFile = '/var/lib/told';

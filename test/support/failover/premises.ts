@@ -3,8 +3,8 @@ import { expect, vi } from 'vitest';
 import type { Host } from '../../../lab/bed/index.ts';
 import { agent } from '../../../lab/cluster/look.ts';
 import { failoversOutputOf } from '../../../lab/cluster/timeline.ts';
-import type { LossVerdict } from '../../../src/cluster/record/verdict.ts';
 import type { Overview, OverviewPremise } from '../../../src/model/overview.ts';
+import type { LossVerdict } from '../../../src/protocol/record/verdict.ts';
 import { patiently } from '../postgresql/cluster.ts';
 
 export const statusOn = async (host: Host): Promise<Overview & { readonly code: number | null }> => {

@@ -3,12 +3,12 @@
  * what the decision is made of; whatever an agent does follows from `decideRole` alone.
  */
 
-import { digest } from '../../../src/cluster/members/digest.ts';
-import { decodeRecord } from '../../../src/cluster/record/entries.ts';
-import { decideVoters } from '../../../src/cluster/voters/voters.ts';
-import { decideRole } from '../../../src/failover/role/decide.ts';
-import type { ActivationNote, RoleDecision, RoleInput } from '../../../src/failover/role/types.ts';
 import { known } from '../../../src/model/reading.ts';
+import { digest } from '../../../src/protocol/record/digest.ts';
+import { decodeRecord } from '../../../src/protocol/record/entries.ts';
+import { decideVoters } from '../../../src/protocol/record/voters/voters.ts';
+import { decideRole } from '../../../src/protocol/role/decide.ts';
+import type { ActivationNote, RoleDecision, RoleInput } from '../../../src/protocol/terms/types.ts';
 import { addressOf, config, members, now, peer, serverOf, silent } from '../builders/mysql.ts';
 import { words } from '../builders/role.ts';
 

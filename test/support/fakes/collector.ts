@@ -1,9 +1,9 @@
 /** A collector over fakes: three members listed, one peer up, a secret, an empty store. */
 
-import { decodeRecord } from '../../../src/cluster/record/entries.ts';
 import { Collector, type CollectPorts } from '../../../src/engine/facts/collect.ts';
-import { RenewalsGranted } from '../../../src/failover/lease/renewals-granted.ts';
 import { type AgentState, emptyState } from '../../../src/model/state.ts';
+import { RenewalsGranted } from '../../../src/protocol/lease/renewals-granted.ts';
+import { decodeRecord } from '../../../src/protocol/record/entries.ts';
 import { agentConfig } from '../builders/daemon.ts';
 import { facts } from '../builders/mysql.ts';
 import { FakeClock } from './clock.ts';

@@ -1,11 +1,11 @@
 /** What a guard is joined from: a server, a lease's file in memory, and ports that do what the test says. */
 
-import type { FenceResult } from '../../../src/failover/guard/fence.ts';
-import { Guard, type GuardDeps, type LatestPass } from '../../../src/failover/guard/guard.ts';
-import type { RenewalResult } from '../../../src/failover/lease/decide.ts';
-import type { LeaseFile } from '../../../src/host/lease/port.ts';
+import type { FenceResult } from '../../../src/guard/fence/server.ts';
+import { Guard, type GuardDeps, type LatestPass } from '../../../src/guard/guard.ts';
+import type { LeaseFile } from '../../../src/guard/lease-file/port.ts';
 import type { FencedRecord, Guarded, LeaseRecord } from '../../../src/model/lease.ts';
 import { defaultTerms } from '../../../src/model/lease.ts';
+import type { RenewalResult } from '../../../src/protocol/lease/decide.ts';
 import { FakeClock } from './clock.ts';
 
 export const guardedServer = (more: Partial<Guarded> = {}): Guarded => {

@@ -2,12 +2,12 @@
 import assert from 'node:assert/strict';
 import { Readable } from 'node:stream';
 import { dataHead, encodeMessage, framesIn } from '../../../src/backup/mysql/seed/frames.ts';
-import { decodeRecord, encode, type RecordEntry } from '../../../src/cluster/record/entries.ts';
-import { verdictOf } from '../../../src/cluster/record/verdict.ts';
 import { messageOf } from '../../../src/lib/message.ts';
 import { plain } from '../../../src/lib/style.ts';
 import { ProviderError } from '../../../src/model/errors.ts';
 import { known } from '../../../src/model/reading.ts';
+import { decodeRecord, encode, type RecordEntry } from '../../../src/protocol/record/entries.ts';
+import { verdictOf } from '../../../src/protocol/record/verdict.ts';
 import { readNotice } from '../../../src/providers/cloud/aws-asg/notices.ts';
 import { decodeStatus } from '../../../src/providers/peers/status.ts';
 import { nextKeys } from '../../../src/providers/role-store/next-keys.ts';

@@ -1,5 +1,5 @@
 /** The daemon's part of the journal alone, without rest, until it is killed: `node journaling.ts INBOX JOURNAL`. */
-import { takeEvents } from '../../../src/failover/hooks/inbox/intake.ts';
+import { takeEvents } from '../../../src/operations/hooks/inbox/intake.ts';
 
 const [inbox = '', journal = ''] = process.argv.slice(2);
 

@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { phases } from '../../../src/failover/hooks/events/phases.ts';
+import { phases } from '../../../src/operations/hooks/events/phases.ts';
 
 /** Numbers below 1 that follow from the seed. */
 export const randomFrom = (seed: number): (() => number) => {

@@ -1,12 +1,13 @@
 /** Builders for members, readings and the facts of the barrier. */
-import { digest } from '../../../src/cluster/members/digest.ts';
-import type { VotersFacts } from '../../../src/cluster/voters/voters.ts';
+
 import type { AgentConfig } from '../../../src/model/config.ts';
 import type { Identity, Lifecycle, Member, MemberList } from '../../../src/model/membership.ts';
 import type { PeerAnswer, PeerStatus } from '../../../src/model/peer.ts';
 import { known } from '../../../src/model/reading.ts';
 import type { RoleRecord, VotersEntry } from '../../../src/model/roles.ts';
 import type { Instant } from '../../../src/model/time.ts';
+import { digest } from '../../../src/protocol/record/digest.ts';
+import type { VotersFacts } from '../../../src/protocol/record/voters/voters.ts';
 import { clusterConfig, defaultConfig } from '../builders/config.ts';
 
 export const instant = (mono: number): Instant => ({ wall: 1_800_000_000_000 + mono, mono });

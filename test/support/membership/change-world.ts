@@ -1,13 +1,13 @@
 /** Instances by address, raft, the record and one agent that changes the voters, over any history of launches and losses. */
 import * as fc from 'fast-check';
 import { expect } from 'vitest';
-import { quorumOf } from '../../../src/cluster/members/digest.ts';
 import { mergeReading } from '../../../src/cluster/members/reading.ts';
-import { planMembershipChange } from '../../../src/cluster/voters/change.ts';
-import type { MembershipChange } from '../../../src/cluster/voters/change-view.ts';
 import type { Member, MemberList } from '../../../src/model/membership.ts';
 import { known, lastKnown, type Reading, unknown } from '../../../src/model/reading.ts';
 import type { Voter, VotersEntry } from '../../../src/model/roles.ts';
+import { quorumOf } from '../../../src/protocol/record/digest.ts';
+import { planMembershipChange } from '../../../src/protocol/record/voters/change.ts';
+import type { MembershipChange } from '../../../src/protocol/record/voters/change-view.ts';
 import { instant, list, member, voters } from './build.ts';
 
 const settleMs = 10_000;

@@ -1,8 +1,9 @@
 /** What a change of the voters is planned from, by host number. */
-import { planMembershipChange } from '../../../src/cluster/voters/change.ts';
-import type { MembershipView } from '../../../src/cluster/voters/change-view.ts';
+
 import type { Lifecycle, Member } from '../../../src/model/membership.ts';
 import { known } from '../../../src/model/reading.ts';
+import { planMembershipChange } from '../../../src/protocol/record/voters/change.ts';
+import type { MembershipView } from '../../../src/protocol/record/voters/change-view.ts';
 import { instant, list, member, members, voters } from './build.ts';
 
 export const address = (n: number): string => `10.0.0.${n}`;

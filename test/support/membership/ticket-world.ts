@@ -3,12 +3,12 @@
  * without memory, hosts are terminated, a restart takes its time and may not succeed at once.
  */
 
-import { quorumOf } from '../../../src/cluster/members/digest.ts';
-import { decodeRecord } from '../../../src/cluster/record/entries.ts';
 import { decideTicket, type TicketMemory, type TicketView } from '../../../src/cluster/restarts/tickets.ts';
 import type { GovernorStatus } from '../../../src/model/peer.ts';
 import { known, type Reading, unknown } from '../../../src/model/reading.ts';
 import type { RoleRecord, Ticket } from '../../../src/model/roles.ts';
+import { quorumOf } from '../../../src/protocol/record/digest.ts';
+import { decodeRecord } from '../../../src/protocol/record/entries.ts';
 import { answer, instant, list, member, silent, voters } from './build.ts';
 
 export interface Happening {

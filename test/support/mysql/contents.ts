@@ -1,7 +1,8 @@
 /** What the tests of events, tables and privileges share. */
-import { decodeRecord, encode } from '../../../src/cluster/record/entries.ts';
+
 import type { Origin } from '../../../src/model/roles.ts';
 import type { Verdict } from '../../../src/model/verdict.ts';
+import { decodeRecord, encode } from '../../../src/protocol/record/entries.ts';
 import { type LabHost, sqlPort } from './host.ts';
 import type { Lab } from './lab.ts';
 

@@ -5,15 +5,13 @@
 
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { digest } from '../../../src/cluster/members/digest.ts';
-import { decodeRecord } from '../../../src/cluster/record/entries.ts';
 import { ownStatus } from '../../../src/daemon/status/own-status.ts';
 import { withEffect } from '../../../src/engine/apply/effects.ts';
 import { type BoundService, binder } from '../../../src/engine/profile/bind.ts';
 import type { BaseFacts, ServicePorts } from '../../../src/engine/profile/profile.ts';
-import { type FencePorts, fenceServer } from '../../../src/failover/guard/fence.ts';
+import { type FencePorts, fenceServer } from '../../../src/guard/fence/server.ts';
+import { sqlFence } from '../../../src/guard/fence/sql.ts';
 import { systemClock } from '../../../src/host/clock/system.ts';
-import { sqlFence } from '../../../src/host/fence/sql.ts';
 import { runChild } from '../../../src/host/processes/child.ts';
 import { reveal } from '../../../src/host/reveal.ts';
 import { sessionCloser } from '../../../src/host/sessions/close.ts';
@@ -30,6 +28,8 @@ import type { SecretBundle } from '../../../src/model/secret.ts';
 import { type AgentState, emptyState } from '../../../src/model/state.ts';
 import type { Step } from '../../../src/model/step.ts';
 import type { Want } from '../../../src/model/want.ts';
+import { digest } from '../../../src/protocol/record/digest.ts';
+import { decodeRecord } from '../../../src/protocol/record/entries.ts';
 import { waitFor } from '../../../src/services/common/wants.ts';
 import { dialects } from '../../../src/services/mysql/dialect/index.ts';
 import { mysqlProfile } from '../../../src/services/mysql/index.ts';

@@ -1,13 +1,13 @@
 /** The guard of a lab's host: it has a renewal at any time, for the activation that is noted. */
 
 import type { BaseFacts } from '../../../src/engine/profile/profile.ts';
-import { trackClaimed } from '../../../src/failover/lease/claimed.ts';
-import { leaseEnd } from '../../../src/failover/lease/terms.ts';
 import type { LeaseView } from '../../../src/model/lease.ts';
 import { defaultTerms } from '../../../src/model/lease.ts';
 import { lastKnown } from '../../../src/model/reading.ts';
 import type { AgentState } from '../../../src/model/state.ts';
 import type { Instant } from '../../../src/model/time.ts';
+import { trackClaimed } from '../../../src/protocol/lease/claimed.ts';
+import { leaseEnd } from '../../../src/protocol/lease/terms.ts';
 import { activationIn } from '../../../src/services/common/replication/notes.ts';
 
 export const leaseOf = ({ notes }: AgentState, { mono }: Instant): LeaseView => {

@@ -1,6 +1,7 @@
 /** The record of a lab, written by hand, and what the profile sees of a server's replication. */
-import { encode } from '../../../src/cluster/record/entries.ts';
+
 import { lastKnown } from '../../../src/model/reading.ts';
+import { encode } from '../../../src/protocol/record/entries.ts';
 import type { Observed, ReplicationState } from '../../../src/services/mysql/observed.ts';
 import { openedEntry, writerEntry } from '../builders/mysql.ts';
 import type { LabHost } from './host.ts';

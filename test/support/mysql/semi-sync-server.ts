@@ -3,9 +3,9 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import mysql2 from 'mysql2/promise';
-import type { FencePorts } from '../../../src/failover/guard/fence.ts';
+import type { FencePorts } from '../../../src/guard/fence/server.ts';
+import { sqlFence } from '../../../src/guard/fence/sql.ts';
 import { systemClock } from '../../../src/host/clock/system.ts';
-import { sqlFence } from '../../../src/host/fence/sql.ts';
 import type { Row } from '../../../src/host/sql/port.ts';
 import type { Fenceable } from '../../../src/model/lease.ts';
 import type { Text } from '../../../src/model/secret.ts';

@@ -1,7 +1,7 @@
 /** What the profile must do on real servers, the same for every dialect. */
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { encode } from '../../../src/cluster/record/entries.ts';
+import { encode } from '../../../src/protocol/record/entries.ts';
 import { encodeMarker, parseMarker } from '../../../src/services/mysql/datadir/marker.ts';
 import { bundle, openedEntry, writerEntry } from '../builders/mysql.ts';
 import { first, isReadOnly, outcomes, until } from './ask.ts';

@@ -1,7 +1,5 @@
 /** A cluster of three, well and in forced states, as the agent of one host sees it: orders-1 is the primary. */
 
-import type { Durability } from '../../../src/failover/lossless/origin.ts';
-import type { DurabilityReport } from '../../../src/failover/lossless/report.ts';
 import type { DrillSettings } from '../../../src/model/drill.ts';
 import type { Facts } from '../../../src/model/facts.ts';
 import type { JsonObject } from '../../../src/model/json.ts';
@@ -11,6 +9,8 @@ import type { FailingCheck, HealthSummary, PeerStatus } from '../../../src/model
 import type { StageResult } from '../../../src/model/plan.ts';
 import { known, unknown } from '../../../src/model/reading.ts';
 import { replicatedIn } from '../../../src/model/replicated.ts';
+import type { DurabilityReport } from '../../../src/protocol/terms/durability-report.ts';
+import type { Durability } from '../../../src/protocol/terms/origin.ts';
 import { overviewOf } from '../../../src/status/overview/index.ts';
 import type { OverviewInput, OwnDetails } from '../../../src/status/overview/input.ts';
 import * as by from '../builders/mysql.ts';

@@ -2,8 +2,8 @@
 
 import { sessionsReport } from '../../../src/activity/sessions-report.ts';
 import type { TopReport } from '../../../src/activity/top-report.ts';
-import type { EpochReport } from '../../../src/failover/history/epochs.ts';
 import type { Overview, OverviewMember } from '../../../src/model/overview.ts';
+import type { EpochReport } from '../../../src/operations/history/epochs.ts';
 
 export const now = Date.parse('2026-03-14T03:12:00Z');
 

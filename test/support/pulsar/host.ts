@@ -2,8 +2,6 @@
 
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { digest } from '../../../src/cluster/members/digest.ts';
-import { decodeRecord } from '../../../src/cluster/record/entries.ts';
 import { ownStatus } from '../../../src/daemon/status/own-status.ts';
 import { bindServices } from '../../../src/engine/profile/bind.ts';
 import type { BaseFacts, ServicePorts } from '../../../src/engine/profile/profile.ts';
@@ -24,6 +22,8 @@ import { type AgentState, emptyState } from '../../../src/model/state.ts';
 import type { Step } from '../../../src/model/step.ts';
 import type { Verdict } from '../../../src/model/verdict.ts';
 import type { DesiredStage, Want } from '../../../src/model/want.ts';
+import { digest } from '../../../src/protocol/record/digest.ts';
+import { decodeRecord } from '../../../src/protocol/record/entries.ts';
 import { profiles } from '../../../src/services/index.ts';
 import { noProcesses } from '../fakes/processes.ts';
 import type { ServerProcess } from '../mysql/process.ts';

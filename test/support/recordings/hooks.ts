@@ -2,7 +2,7 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { phases } from '../../../src/failover/hooks/events/phases.ts';
+import { phases } from '../../../src/operations/hooks/events/phases.ts';
 import { recording } from './read.ts';
 
 const schema = z.looseObject({

@@ -3,11 +3,11 @@
  * order, also after their sender died. Hosts know nothing of compaction, and open with less proof than real ones need.
  */
 
-import { quorumOf } from '../../../src/cluster/members/digest.ts';
-import { decodeRecord } from '../../../src/cluster/record/entries.ts';
-import { lookUpVoters } from '../../../src/cluster/voters/listed.ts';
 import { known } from '../../../src/model/reading.ts';
 import type { VotersEntry } from '../../../src/model/roles.ts';
+import { quorumOf } from '../../../src/protocol/record/digest.ts';
+import { decodeRecord } from '../../../src/protocol/record/entries.ts';
+import { lookUpVoters } from '../../../src/protocol/record/voters/listed.ts';
 import {
   compact,
   planCompaction,

@@ -1,7 +1,7 @@
 /** Entries of the role store as agents write them. */
 
-import { encode } from '../../../src/cluster/record/entries.ts';
-import { holderTerms } from '../../../src/failover/lease/terms.ts';
+import { holderTerms } from '../../../src/protocol/lease/terms.ts';
+import { encode } from '../../../src/protocol/record/entries.ts';
 import type { StoreEntry } from '../../../src/providers/role-store/port.ts';
 
 export const longAgo = '2020-01-01T00:00:00.000Z';

@@ -1,5 +1,10 @@
 /** Three hosts whose agents decide and publish with the real profile. Steps, servers and the switchover are simulated. */
-import { upgradeClusterOf } from '../../../src/failover/upgrade/cluster.ts';
+
+import type { Facts } from '../../../src/model/facts.ts';
+import type { JsonObject } from '../../../src/model/json.ts';
+import { known, unknown } from '../../../src/model/reading.ts';
+import type { UpgradeGoal, UpgradeJob } from '../../../src/model/upgrade.ts';
+import { upgradeClusterOf } from '../../../src/operations/upgrade/cluster.ts';
 import {
   newerOrder,
   parseProgress,
@@ -7,13 +12,9 @@ import {
   upgradeOrderNote,
   upgradeStatusReport,
   wantedRelease,
-} from '../../../src/failover/upgrade/order.ts';
-import { upgradeReport } from '../../../src/failover/upgrade/report.ts';
-import { orderFor } from '../../../src/failover/upgrade/request.ts';
-import type { Facts } from '../../../src/model/facts.ts';
-import type { JsonObject } from '../../../src/model/json.ts';
-import { known, unknown } from '../../../src/model/reading.ts';
-import type { UpgradeGoal, UpgradeJob } from '../../../src/model/upgrade.ts';
+} from '../../../src/operations/upgrade/order.ts';
+import { upgradeReport } from '../../../src/operations/upgrade/report.ts';
+import { orderFor } from '../../../src/operations/upgrade/request.ts';
 import { ownStage } from '../../../src/services/common/desired-stage.ts';
 import { mysqlProfile } from '../../../src/services/mysql/index.ts';
 import type { Observed } from '../../../src/services/mysql/observed.ts';

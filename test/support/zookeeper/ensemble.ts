@@ -1,6 +1,5 @@
 /** Agents with the profile, each with its real cycle, engine and turns at restarts, on one store in memory. */
 
-import { decodeRecord } from '../../../src/cluster/record/entries.ts';
 import { Cycle } from '../../../src/engine/cycle/cycle.ts';
 import { Governor } from '../../../src/engine/cycle/governor.ts';
 import type { Snapshot } from '../../../src/engine/cycle/snapshot.ts';
@@ -12,6 +11,7 @@ import { type BoundService, binder } from '../../../src/engine/profile/bind.ts';
 import type { JsonObject } from '../../../src/model/json.ts';
 import type { MemberList } from '../../../src/model/membership.ts';
 import { known, unknown } from '../../../src/model/reading.ts';
+import { decodeRecord } from '../../../src/protocol/record/entries.ts';
 import { zookeeperProfile } from '../../../src/services/pulsar/zookeeper/index.ts';
 import { unitName } from '../../../src/services/pulsar/zookeeper/places.ts';
 import { facts, input } from '../builders/zookeeper.ts';

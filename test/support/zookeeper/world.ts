@@ -1,10 +1,10 @@
 /** Agents of one ensemble in memory, quick enough for many histories: what the profile wants is done on servers that elect. */
 
-import { decodeRecord } from '../../../src/cluster/record/entries.ts';
 import { nextRecord } from '../../../src/engine/apply/record.ts';
 import type { Facts } from '../../../src/model/facts.ts';
 import { known, unknown } from '../../../src/model/reading.ts';
 import type { RoleRecord } from '../../../src/model/roles.ts';
+import { decodeRecord } from '../../../src/protocol/record/entries.ts';
 import { parseMarker } from '../../../src/services/common/marker.ts';
 import { zookeeperProfile } from '../../../src/services/pulsar/zookeeper/index.ts';
 import { publishServer, slotsIn } from '../../../src/services/pulsar/zookeeper/members.ts';

@@ -1,9 +1,9 @@
 /** What is done once for a whole cluster: who does it, who waits, and who takes it over. */
 import { describe, expect, it } from 'vitest';
 import { decideOnce, type OnceView } from '../../../src/cluster/once.ts';
-import { decodeRecord, encode } from '../../../src/cluster/record/entries.ts';
 import { known, unknown } from '../../../src/model/reading.ts';
 import type { OnceEntry } from '../../../src/model/roles.ts';
+import { decodeRecord, encode } from '../../../src/protocol/record/entries.ts';
 import { within } from '../../support/contract/limits.ts';
 import { FakeRoles } from '../../support/fakes/roles.ts';
 import { identity, instant, list, member, members, record } from '../../support/membership/build.ts';

@@ -1,8 +1,8 @@
 /** The verdict and its alerts on a server whose clients can end the wait of a commit. */
 import { describe, expect, it } from 'vitest';
-import { verdictOf } from '../../../src/cluster/record/verdict.ts';
 import type { ReturnedEntry } from '../../../src/model/roles.ts';
 import type { Verdict } from '../../../src/model/verdict.ts';
+import { verdictOf } from '../../../src/protocol/record/verdict.ts';
 import { conditionsOf, type HostView } from '../../../src/status/alerts/conditions.ts';
 import * as by from '../../support/builders/mysql.ts';
 import { overviewIn } from '../../support/overview/states.ts';

@@ -1,9 +1,9 @@
 /** When an agent delays its server's commits, and that it leaves no delay behind. */
 import { expect, it } from 'vitest';
 import { BacklogWatch, type BacklogWatchDeps } from '../../../src/daemon/backlog-watch.ts';
-import { backlogReport } from '../../../src/failover/backlog/report.ts';
 import type { FlowControl } from '../../../src/model/flow-control.ts';
 import { known } from '../../../src/model/reading.ts';
+import { backlogReport } from '../../../src/operations/backlog/report.ts';
 import { agentConfig, boundService } from '../../support/builders/daemon.ts';
 import * as by from '../../support/builders/mysql.ts';
 import { FakeClock } from '../../support/fakes/clock.ts';

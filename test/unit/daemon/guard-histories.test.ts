@@ -1,8 +1,8 @@
 /** The real guard on a host where anything dies, hangs or comes late: no older writer outlives the arithmetic of the lease rule. */
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { fenceEnd } from '../../../src/failover/lease/terms.ts';
 import { defaultTerms } from '../../../src/model/lease.ts';
+import { fenceEnd } from '../../../src/protocol/lease/terms.ts';
 import { GuardedHost, stepMs } from '../../support/failover/guarded-host.ts';
 
 const kinds = ['agent dies', 'agent hangs', 'server starts anew', 'cut off', 'reached again'] as const;

@@ -1,8 +1,8 @@
 /** What happens to the lease while something else is under way: a closing, a proof, another epoch. */
 import { describe, expect, it } from 'vitest';
-import type { FenceResult } from '../../../src/failover/guard/fence.ts';
-import type { RenewalResult } from '../../../src/failover/lease/decide.ts';
+import type { FenceResult } from '../../../src/guard/fence/server.ts';
 import { defaultTerms } from '../../../src/model/lease.ts';
+import type { RenewalResult } from '../../../src/protocol/lease/decide.ts';
 import { guardedServer, guardIn, proved, unproved } from '../../support/fakes/guard.ts';
 
 const { leaseMs } = defaultTerms;

@@ -3,9 +3,9 @@
  * docs/internals/protocol.md).
  */
 import { describe, expect, it } from 'vitest';
-import { takeoverGraceMs as graceMs } from '../../../src/failover/role/types.ts';
 import { systemClock } from '../../../src/host/clock/system.ts';
 import { defaultTerms } from '../../../src/model/lease.ts';
+import { takeoverGraceMs as graceMs } from '../../../src/protocol/terms/types.ts';
 import { runGuard } from '../../support/failover/run-guard.ts';
 import { guardedServer, guardIn } from '../../support/fakes/guard.ts';
 

@@ -1,8 +1,8 @@
 /** An open server is on a lease: renewed by proofs, closed when they end, told apart from what a person closed. */
 import { describe, expect, it } from 'vitest';
-import type { RenewalResult } from '../../../src/failover/lease/decide.ts';
 import { systemClock } from '../../../src/host/clock/system.ts';
 import { defaultTerms } from '../../../src/model/lease.ts';
+import type { RenewalResult } from '../../../src/protocol/lease/decide.ts';
 import { runGuard } from '../../support/failover/run-guard.ts';
 import { guardedServer, guardIn, unproved } from '../../support/fakes/guard.ts';
 

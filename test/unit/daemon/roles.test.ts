@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { hookIntakeOf, roleHooksOf } from '../../../src/daemon/roles.ts';
 import { StatusBoard } from '../../../src/engine/cycle/snapshot.ts';
-import { makeEvent } from '../../../src/failover/hooks/events/event.ts';
+import { makeEvent } from '../../../src/operations/hooks/events/event.ts';
 import { snapshotOf } from '../../support/builders/daemon.ts';
 import { at, outcomeOf, result, waiting } from '../status/reports/sample.ts';
 

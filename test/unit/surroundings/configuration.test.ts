@@ -3,8 +3,8 @@
  * opens, and a person reads why; a reload alone never takes the writes away.
  */
 import { describe, expect, it } from 'vitest';
-import { fenceEnd } from '../../../src/failover/lease/terms.ts';
 import { defaultTerms } from '../../../src/model/lease.ts';
+import { fenceEnd } from '../../../src/protocol/lease/terms.ts';
 import { SurroundedHost } from '../../support/failover/surrounded-host.ts';
 
 type Change = readonly [

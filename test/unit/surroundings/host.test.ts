@@ -5,8 +5,8 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { fenceEnd } from '../../../src/failover/lease/terms.ts';
 import { defaultTerms } from '../../../src/model/lease.ts';
+import { fenceEnd } from '../../../src/protocol/lease/terms.ts';
 import { agentUnit, closingUnit } from '../../support/failover/closing-units.ts';
 import { SurroundedHost } from '../../support/failover/surrounded-host.ts';
 

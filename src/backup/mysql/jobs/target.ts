@@ -1,14 +1,14 @@
 /** Opens the backup target that this host's configuration names, with what backup commands need to know about the host. */
 import { access, readdir, writeFile } from 'node:fs/promises';
 import { setPriority } from 'node:os';
-import { decodeRecord } from '../../../cluster/record/entries.ts';
 import { openAgent } from '../../../daemon/wiring/open.ts';
-import { originOf } from '../../../failover/lossless/origin.ts';
 import { type BackupSettings, folderOf } from '../../../model/backup.ts';
 import { poolBytesOf } from '../../../model/buffer-pool.ts';
 import { OperatorError, ProviderError } from '../../../model/errors.ts';
 import { databaseFactsOf } from '../../../model/formed.ts';
 import type { Secret, SecretBundle } from '../../../model/secret.ts';
+import { decodeRecord } from '../../../protocol/record/entries.ts';
+import { originOf } from '../../../protocol/terms/origin.ts';
 import type { BackupOptions } from '../../backups.ts';
 import type { BackupDisk, BackupLine, BackupReport } from '../../report/backup.ts';
 import { isAccessible } from '../../runner/tool.ts';

@@ -2,7 +2,6 @@
 
 import { withPeersProofs } from '../../../cluster/reports/backups.ts';
 import type { openAgent } from '../../../daemon/wiring/open.ts';
-import { backupPeersOf } from '../../../failover/members/backup-turn.ts';
 import type { BackupJobStatus } from '../../../model/backup-status.ts';
 import { backupLockOf, firstNotes } from '../../../model/backup-status.ts';
 import type { Paths } from '../../../model/config.ts';
@@ -10,6 +9,7 @@ import { lastKnown } from '../../../model/reading.ts';
 import type { Repository } from '../../../model/repository.ts';
 import { notesOf } from '../../../model/repository.ts';
 import type { VerificationJobStatus } from '../../../model/verification-status.ts';
+import { backupPeersOf } from '../../../operations/members/backup-turn.ts';
 import type { BackupOptions } from '../../backups.ts';
 import type { BackupReport } from '../../report/backup.ts';
 import type { Job } from '../../runner/job.ts';

@@ -1,5 +1,5 @@
 /** The executor that fences a server in a pass, by the same steps as the guard (the fencing rule in docs/internals/protocol.md). */
-import { type FencePorts, fenceServer } from '../../../failover/guard/fence.ts';
+import { type FencePorts, fenceServer } from '../../../guard/fence/server.ts';
 import { OperatorError } from '../../../model/errors.ts';
 import type { Executors } from '../executor.ts';
 

@@ -1,6 +1,6 @@
 /** Maps each kind of step to its executor. */
 
-import type { FencePorts } from '../../../failover/guard/fence.ts';
+import type { FencePorts } from '../../../guard/fence/server.ts';
 import type { Clock } from '../../../host/clock/port.ts';
 import type { Units } from '../../../host/units/port.ts';
 import type { Secret } from '../../../model/secret.ts';

@@ -3,11 +3,11 @@
  * successor with an older version neither locks clients out nor brings back a password or a privilege. Pure.
  */
 import * as z from 'zod';
-import { voterIds } from '../../../cluster/voters/listed.ts';
 import type { BaseFacts } from '../../../engine/profile/profile.ts';
 import type { PeerAnswer } from '../../../model/peer.ts';
 import { declareReport, hasService } from '../../../model/report.ts';
 import { deriveSecret, type SecretBundle } from '../../../model/secret.ts';
+import { voterIds } from '../../../protocol/record/voters/listed.ts';
 import { passwordTag } from '../../../tls/keys.ts';
 import type { Difference } from './difference.ts';
 

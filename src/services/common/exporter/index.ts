@@ -1,10 +1,10 @@
 /** Adds the option `exporter` to a database's profile. The exporter has an optional stage and a check, and no role rests on either. */
 import type { Profile, ProfileInput, ServicePorts } from '../../../engine/profile/profile.ts';
-import { isMoving } from '../../../failover/election/outage.ts';
 import type { CallContext } from '../../../model/call.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { unknown } from '../../../model/reading.ts';
 import type { Want } from '../../../model/want.ts';
+import { isMoving } from '../../../protocol/succession/election/outage.ts';
 import { timed } from '../check-verdict.ts';
 import { stagesFor } from '../desired-stage.ts';
 import { earlierIn } from '../observe.ts';

@@ -1,11 +1,11 @@
 /** Adds the watch over premises to the profile of a replicated database. */
 import type { BaseFacts, Profile, ProfileInput, ServicePorts } from '../../../engine/profile/profile.ts';
-import { serverReport } from '../../../failover/role/server-report.ts';
 import type { CallContext } from '../../../model/call.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { BrokenPremise } from '../../../model/premise.ts';
 import type { ServerWatch } from '../../../model/server-watch.ts';
 import type { DesiredStage } from '../../../model/want.ts';
+import { serverReport } from '../../../protocol/terms/server-report.ts';
 import { earlierIn, within } from '../observe.ts';
 import { settingsAdvice, type Waiving } from './option.ts';
 import { type Findings, type Part, premisesStages, publishPremises } from './state.ts';

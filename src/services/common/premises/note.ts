@@ -1,11 +1,12 @@
 /** What an agent keeps about premises, so that a verdict has them after any restart. Pure. */
-import { activationOf } from '../../../cluster/record/epochs.ts';
+
 import type { BaseFacts } from '../../../engine/profile/profile.ts';
-import { aftermathShape, observationShape } from '../../../failover/premises/report.ts';
 import { field } from '../../../model/fields.ts';
 import { declareNote } from '../../../model/note.ts';
 import { forRecord, type RecordedPremise } from '../../../model/premise.ts';
 import { lastKnown } from '../../../model/reading.ts';
+import { activationOf } from '../../../protocol/record/epochs.ts';
+import { aftermathShape, observationShape } from '../../../protocol/terms/premises-report.ts';
 import { currentNote } from '../replication/notes.ts';
 
 export const premisesNote = declareNote('<service>.premises', 'The premises that were last seen broken', {

@@ -1,12 +1,7 @@
 /** Derives what an agent publishes and notes about premises (the premise rule in docs/internals/protocol.md). Pure. */
 
 import { isDeepStrictEqual } from 'node:util';
-import { activeEpoch, clusterStatuses } from '../../../cluster/record/epochs.ts';
-import { voterIds } from '../../../cluster/voters/listed.ts';
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
-import { type Aftermath, type Observation, premisesReport } from '../../../failover/premises/report.ts';
-import { comparisonReport } from '../../../failover/role/comparison-report.ts';
-import type { ServerReport } from '../../../failover/role/server-report.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { encode } from '../../../model/fields.ts';
 import { isNoted } from '../../../model/note.ts';
@@ -16,6 +11,11 @@ import { lastKnown } from '../../../model/reading.ts';
 import type { Published } from '../../../model/report.ts';
 import type { ClaimEntry } from '../../../model/roles.ts';
 import type { DesiredStage } from '../../../model/want.ts';
+import { activeEpoch, clusterStatuses } from '../../../protocol/record/epochs.ts';
+import { voterIds } from '../../../protocol/record/voters/listed.ts';
+import { comparisonReport } from '../../../protocol/terms/comparison-report.ts';
+import { type Aftermath, type Observation, premisesReport } from '../../../protocol/terms/premises-report.ts';
+import type { ServerReport } from '../../../protocol/terms/server-report.ts';
 import { sideStage } from '../desired-stage.ts';
 import { inIncarnation } from '../replication/notes.ts';
 import { note } from '../replication/steps.ts';

@@ -1,9 +1,9 @@
 /** The notes and the lease around the step that makes a server writable (the activation rule in docs/internals/protocol.md). Pure. */
 
-import type { RoleInput } from '../../../failover/role/types.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { effectOf } from '../../../model/state.ts';
 import type { Want } from '../../../model/want.ts';
+import type { RoleInput } from '../../../protocol/terms/types.ts';
 import type { Decided } from './driver.ts';
 import { leaseWait } from './lease-wait.ts';
 import { inIncarnation, openingNote, unattachedNote } from './notes.ts';

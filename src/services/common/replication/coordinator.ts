@@ -2,13 +2,14 @@
  * Stage `<service>/voters`: in a cluster without Orchestrator, the primary's agent changes the voters (members and voters in
  * docs/internals/protocol.md). Pure.
  */
-import { highestClaim } from '../../../cluster/record/epochs.ts';
+
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
-import { serverReport } from '../../../failover/role/server-report.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { peerStatus } from '../../../model/peer.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { DesiredStage, Want } from '../../../model/want.ts';
+import { highestClaim } from '../../../protocol/record/epochs.ts';
+import { serverReport } from '../../../protocol/terms/server-report.ts';
 import { sideStage } from '../desired-stage.ts';
 import { votersWants } from '../voters-wants.ts';
 

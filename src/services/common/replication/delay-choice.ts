@@ -3,15 +3,15 @@
  * harm, and the later one gives way. Pure.
  */
 
-import { countedMembers } from '../../../cluster/members/digest.ts';
-import { isReader } from '../../../cluster/readers.ts';
 import type { BaseFacts, ProfileInput } from '../../../engine/profile/profile.ts';
-import { serverReport } from '../../../failover/role/server-report.ts';
 import type { Member } from '../../../model/membership.ts';
 import { peerStatus } from '../../../model/peer.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Holder } from '../../../model/roles.ts';
 import type { Want } from '../../../model/want.ts';
+import { countedMembers } from '../../../protocol/record/digest.ts';
+import { isReader } from '../../../protocol/record/readers.ts';
+import { serverReport } from '../../../protocol/terms/server-report.ts';
 import { configuredDelay, delayedSince, delayNote, delayOf } from './delay.ts';
 import { note } from './steps.ts';
 

@@ -1,12 +1,12 @@
 /** Whether this server is the delayed replica, and what it then publishes (docs/read-replicas.md). Pure. */
 
-import { isReader } from '../../../cluster/readers.ts';
-import { serviceReport } from '../../../cluster/reports/service.ts';
 import type { BaseFacts, ProfileInput } from '../../../engine/profile/profile.ts';
-import { serverReport } from '../../../failover/role/server-report.ts';
 import { field } from '../../../model/fields.ts';
 import { declareNote } from '../../../model/note.ts';
 import type { Published } from '../../../model/report.ts';
+import { isReader } from '../../../protocol/record/readers.ts';
+import { serverReport } from '../../../protocol/terms/server-report.ts';
+import { serviceReport } from '../../../protocol/terms/service-report.ts';
 
 export const delayNote = declareNote('<service>.delay', 'The server is the delayed replica', {
   server: field.text('the identity of its data'),

@@ -3,10 +3,10 @@
  * and the driver says by which steps. Types only.
  */
 
-import type { RoleDecision } from '../../../failover/role/types.ts';
 import type { Reading } from '../../../model/reading.ts';
 import type { UnitState } from '../../../model/units.ts';
 import type { Want } from '../../../model/want.ts';
+import type { RoleDecision } from '../../../protocol/terms/types.ts';
 
 export type Decided<K extends RoleDecision['kind']> = Extract<RoleDecision, { readonly kind: K }>;
 

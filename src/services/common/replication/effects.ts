@@ -7,8 +7,6 @@
  * It runs twice if the agent crashes after it has finished but before that is recorded.
  */
 
-import { knownClaim } from '../../../cluster/record/epochs.ts';
-import { formerAddressOf } from '../../../cluster/voters/listed.ts';
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import { showDuration } from '../../../lib/quantity.ts';
 import type { Facts } from '../../../model/facts.ts';
@@ -19,6 +17,8 @@ import { type Known, lastKnown } from '../../../model/reading.ts';
 import type { ClaimEntry } from '../../../model/roles.ts';
 import { type EffectRecord, type EffectRef, effectOf } from '../../../model/state.ts';
 import type { DesiredStage, Want } from '../../../model/want.ts';
+import { knownClaim } from '../../../protocol/record/epochs.ts';
+import { formerAddressOf } from '../../../protocol/record/voters/listed.ts';
 import { sideStage } from '../desired-stage.ts';
 import { doStep } from '../wants.ts';
 import { type ActionEnvironment, fillArguments } from './actions.ts';

@@ -1,14 +1,14 @@
 /** Compares what a server is equipped with to what its data and the primary need. Pure. */
 
 import * as z from 'zod';
-import { activeEpoch } from '../../../cluster/record/epochs.ts';
-import { seriesOf } from '../../../failover/election/candidates.ts';
-import { serverReport } from '../../../failover/role/server-report.ts';
 import { sha256 } from '../../../lib/sha256.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { peerStatus } from '../../../model/peer.ts';
 import type { Published } from '../../../model/report.ts';
 import { declareReport } from '../../../model/report.ts';
+import { activeEpoch } from '../../../protocol/record/epochs.ts';
+import { seriesOf } from '../../../protocol/succession/election/candidates.ts';
+import { serverReport } from '../../../protocol/terms/server-report.ts';
 
 /** Each item is named for people: `plugin ed25519`, `library pg_cron`. */
 export interface Equipment {

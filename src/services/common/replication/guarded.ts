@@ -3,12 +3,12 @@
  * lease for it (the lease rule).
  */
 
-import { highestClaim, sameHolder } from '../../../cluster/record/epochs.ts';
-import type { ActivationNote } from '../../../failover/role/types.ts';
-import { takeoverGraceMs } from '../../../failover/role/types.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { Fenceable, Guarded, GuardedView } from '../../../model/lease.ts';
 import { lastKnown } from '../../../model/reading.ts';
+import { highestClaim, sameHolder } from '../../../protocol/record/epochs.ts';
+import type { ActivationNote } from '../../../protocol/terms/types.ts';
+import { takeoverGraceMs } from '../../../protocol/terms/types.ts';
 import type { ServerView } from './driver.ts';
 import { activationIn, openingNote } from './notes.ts';
 

@@ -3,11 +3,11 @@
  * (the lease rule in docs/internals/protocol.md).
  */
 
-import { voterIds } from '../../../cluster/voters/listed.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { LeaseView } from '../../../model/lease.ts';
 import { startAgent } from '../../../model/remedies.ts';
 import type { WaitWant } from '../../../model/want.ts';
+import { voterIds } from '../../../protocol/record/voters/listed.ts';
 import { waitFor } from '../wants.ts';
 
 /** How much of the lease must be left for the activation itself, in ms. */

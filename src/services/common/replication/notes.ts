@@ -2,11 +2,11 @@
 
 import * as z from 'zod';
 import type { BaseFacts } from '../../../engine/profile/profile.ts';
-import type { ActivationNote } from '../../../failover/role/types.ts';
 import { field } from '../../../model/fields.ts';
 import { declareNote } from '../../../model/note.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { AgentState } from '../../../model/state.ts';
+import type { ActivationNote } from '../../../protocol/terms/types.ts';
 /** Epochs start again in each incarnation, so a note of another one says nothing. */
 export const epochFields = (meaning: string) => ({
   epoch: field.number(meaning),

@@ -1,13 +1,13 @@
 /** The reasons to refuse a rebuild that hold for any database (docs/operations.md). Pure. */
 
-import { nameOfVoter, quorumOf } from '../../../cluster/members/digest.ts';
-import { clusterPause, describeClusterPause } from '../../../cluster/pause.ts';
-import { activationOf, clusterStatuses } from '../../../cluster/record/epochs.ts';
-import { newestVoters } from '../../../cluster/voters/listed.ts';
-import { recoveryObjections } from '../../../failover/arbiter/recoveries.ts';
-import { serverReport } from '../../../failover/role/server-report.ts';
 import { pauseInForce } from '../../../model/state.ts';
 import type { Objection } from '../../../model/switchover.ts';
+import { recoveryObjections } from '../../../protocol/arbiter/recoveries.ts';
+import { nameOfVoter, quorumOf } from '../../../protocol/record/digest.ts';
+import { activationOf, clusterStatuses } from '../../../protocol/record/epochs.ts';
+import { clusterPause, describeClusterPause } from '../../../protocol/record/pause.ts';
+import { newestVoters } from '../../../protocol/record/voters/listed.ts';
+import { serverReport } from '../../../protocol/terms/server-report.ts';
 import type { RebuildScope } from './rebuild-scope.ts';
 import { reportedBy } from './rebuild-scope.ts';
 

@@ -1,15 +1,15 @@
 /** The cluster as every decision about a rebuild sees it. Pure. */
 
-import { clusterStatuses, highestClaim } from '../../../cluster/record/epochs.ts';
-import { whyUnreadable } from '../../../cluster/record/unreadable.ts';
-import { addressOf, newestVoters } from '../../../cluster/voters/listed.ts';
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
-import type { ServerReport } from '../../../failover/role/server-report.ts';
-import { serverReport } from '../../../failover/role/server-report.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { RebuildDecision, RebuildPlan } from '../../../model/rebuild.ts';
 import type { ClaimEntry, RoleRecord, Voter } from '../../../model/roles.ts';
+import { clusterStatuses, highestClaim } from '../../../protocol/record/epochs.ts';
+import { whyUnreadable } from '../../../protocol/record/unreadable.ts';
+import { addressOf, newestVoters } from '../../../protocol/record/voters/listed.ts';
+import type { ServerReport } from '../../../protocol/terms/server-report.ts';
+import { serverReport } from '../../../protocol/terms/server-report.ts';
 
 export interface RebuildScope {
   readonly service: string;

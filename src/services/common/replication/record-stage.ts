@@ -4,16 +4,16 @@
  * (the claim and lease rules in docs/internals/protocol.md). Pure.
  */
 
-import { activationOf, highestClaim } from '../../../cluster/record/epochs.ts';
-import { decideVoters } from '../../../cluster/voters/voters.ts';
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
-import { decideAcknowledgement } from '../../../failover/role/acknowledge.ts';
-import { hasLostState } from '../../../failover/role/lost-state.ts';
-import type { RoleInput } from '../../../failover/role/types.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { ClaimEntry } from '../../../model/roles.ts';
 import type { Want } from '../../../model/want.ts';
+import { activationOf, highestClaim } from '../../../protocol/record/epochs.ts';
+import { decideVoters } from '../../../protocol/record/voters/voters.ts';
+import { decideAcknowledgement } from '../../../protocol/succession/acknowledge.ts';
+import { hasLostState } from '../../../protocol/terms/lost-state.ts';
+import type { RoleInput } from '../../../protocol/terms/types.ts';
 import { evenPaused } from '../wants.ts';
 import type { ServerEvidence, ServerView } from './driver.ts';
 import { hasNoState, lostStateNote } from './notes.ts';

@@ -1,17 +1,18 @@
 /** This server's role according to the role record, for health checks and load balancers. Pure. */
+
+import type { BaseFacts } from '../../../engine/profile/profile.ts';
+import { lastKnown } from '../../../model/reading.ts';
+import type { Holder } from '../../../model/roles.ts';
 import {
   activationOf,
   clusterStatuses,
   highestClaim,
   highestKnown,
   sameHolder,
-} from '../../../cluster/record/epochs.ts';
-import { addressOf } from '../../../cluster/voters/listed.ts';
-import type { BaseFacts } from '../../../engine/profile/profile.ts';
-import { serverReport } from '../../../failover/role/server-report.ts';
-import { executedWhileWritable } from '../../../failover/role/voters.ts';
-import { lastKnown } from '../../../model/reading.ts';
-import type { Holder } from '../../../model/roles.ts';
+} from '../../../protocol/record/epochs.ts';
+import { addressOf } from '../../../protocol/record/voters/listed.ts';
+import { serverReport } from '../../../protocol/terms/server-report.ts';
+import { executedWhileWritable } from '../../../protocol/terms/voters.ts';
 
 /** What is on record for this server. */
 export type RecordedRole =

@@ -4,9 +4,6 @@
  */
 
 import * as z from 'zod';
-import { encode } from '../../../cluster/record/entries.ts';
-import { activationOf } from '../../../cluster/record/epochs.ts';
-import { isReturned } from '../../../cluster/record/shapes.ts';
 import type { BaseFacts } from '../../../engine/profile/profile.ts';
 import { field } from '../../../model/fields.ts';
 import type { NoteWrites } from '../../../model/note.ts';
@@ -14,6 +11,9 @@ import { declareNote } from '../../../model/note.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { ReturnedEntry } from '../../../model/roles.ts';
 import type { DesiredStage } from '../../../model/want.ts';
+import { encode } from '../../../protocol/record/entries.ts';
+import { activationOf } from '../../../protocol/record/epochs.ts';
+import { isReturned } from '../../../protocol/record/shapes.ts';
 import { sideStage } from '../desired-stage.ts';
 import { brokenBefore } from '../premises/note.ts';
 import { create, note } from './steps.ts';

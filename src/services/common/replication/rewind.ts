@@ -3,7 +3,6 @@
  * agent restarts in the next incarnation. Pure.
  */
 
-import { countedMembers } from '../../../cluster/members/digest.ts';
 import {
   arbiterRewoundNote,
   readyToRewindNote,
@@ -11,7 +10,6 @@ import {
   rewoundNote,
 } from '../../../cluster/reports/rewind.ts';
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
-import { serverReport } from '../../../failover/role/server-report.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { clearNotesOf } from '../../../model/note.ts';
 import { peerStatus } from '../../../model/peer.ts';
@@ -20,6 +18,8 @@ import type { Published } from '../../../model/report.ts';
 import { descendsFrom, rewindIn } from '../../../model/rewind.ts';
 import type { Rewind } from '../../../model/roles.ts';
 import type { DesiredStage, Want } from '../../../model/want.ts';
+import { countedMembers } from '../../../protocol/record/digest.ts';
+import { serverReport } from '../../../protocol/terms/server-report.ts';
 import { ownStage } from '../desired-stage.ts';
 import { refuse, waitFor } from '../wants.ts';
 import { recordStage } from './record-stage.ts';

@@ -1,14 +1,14 @@
 /** Builds the input of the role decision from the facts, and from what the driver says of its server. Pure. */
 
-import { decideVoters } from '../../../cluster/voters/voters.ts';
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
-import type { InSyncReport } from '../../../failover/in-sync/set.ts';
-import { decidePromotion } from '../../../failover/promotion/decide.ts';
-import { serverReport } from '../../../failover/role/server-report.ts';
-import type { RoleInput } from '../../../failover/role/types.ts';
 import type { Facts, Writability } from '../../../model/facts.ts';
 import type { PromotionDecision, PromotionRequest } from '../../../model/promotion.ts';
 import { pauseInForce } from '../../../model/state.ts';
+import { decideVoters } from '../../../protocol/record/voters/voters.ts';
+import { decidePromotion } from '../../../protocol/succession/promotion/decide.ts';
+import type { InSyncReport } from '../../../protocol/terms/in-sync-set.ts';
+import { serverReport } from '../../../protocol/terms/server-report.ts';
+import type { RoleInput } from '../../../protocol/terms/types.ts';
 import { notedSet } from './in-sync.ts';
 import { mayHaveForgotten } from './notes.ts';
 import { acknowledgedIn } from './record-stage.ts';

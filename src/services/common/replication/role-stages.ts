@@ -1,8 +1,9 @@
 /** Turns a decision about a server's role into the wants of the stages `role` and `close`, over the database's driver. Pure. */
-import { isMoving } from '../../../failover/election/outage.ts';
-import type { RoleDecision } from '../../../failover/role/types.ts';
+
 import type { Facts } from '../../../model/facts.ts';
 import type { DesiredStage, Want } from '../../../model/want.ts';
+import { isMoving } from '../../../protocol/succession/election/outage.ts';
+import type { RoleDecision } from '../../../protocol/terms/types.ts';
 import { waitFor } from '../wants.ts';
 import type { ReplicationDriver } from './driver.ts';
 import { recordStage } from './record-stage.ts';

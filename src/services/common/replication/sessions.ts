@@ -1,10 +1,11 @@
 /** The wants that close the clients' sessions before a planned step (the session rule in docs/internals/protocol.md). Pure. */
-import { sessionsNote } from '../../../failover/switchover/sessions.ts';
+
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { StepKinds } from '../../../model/step.ts';
 import { routerNoticeMs } from '../../../model/verdict.ts';
 import type { DoWant, Want } from '../../../model/want.ts';
+import { sessionsNote } from '../../../operations/switchover/sessions.ts';
 import { doStep, waitFor } from '../wants.ts';
 import { note } from './steps.ts';
 

@@ -1,8 +1,9 @@
 /** Builders for the steps of the protocol that touch no server: entries of the record, and the agent's notes. Pure. */
-import type { RecordEntry } from '../../../cluster/record/entries.ts';
+
 import type { NoteWrites } from '../../../model/note.ts';
 import type { AgentState, EffectRef } from '../../../model/state.ts';
 import type { DoWant, Want } from '../../../model/want.ts';
+import type { RecordEntry } from '../../../protocol/record/entries.ts';
 import { waitFor } from '../wants.ts';
 
 export const create = (

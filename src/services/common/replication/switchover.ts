@@ -1,13 +1,13 @@
 /** A server's part in a switchover by the agents (the election rule in docs/internals/protocol.md). Pure. */
 
-import { knownClaim } from '../../../cluster/record/epochs.ts';
-import { serverReport } from '../../../failover/role/server-report.ts';
-import type { Gtids } from '../../../failover/role/types.ts';
 import type { SwitchoverOrder } from '../../../model/election.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { peerStatus } from '../../../model/peer.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { type Inquiry, unclaimedMs } from '../../../model/switchover.ts';
+import { knownClaim } from '../../../protocol/record/epochs.ts';
+import { serverReport } from '../../../protocol/terms/server-report.ts';
+import type { Gtids } from '../../../protocol/terms/types.ts';
 import type { ServerView } from './driver.ts';
 import { resigningNote } from './notes.ts';
 export const ordersIn = ({

@@ -1,13 +1,13 @@
 /** What a member tells the others about its logins. The primary changes the accounts by it. Pure. */
 
 import * as z from 'zod';
-import { serviceReport } from '../../../cluster/reports/service.ts';
-import { factsOf, isAdopted } from '../../../failover/lossless/origin.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { field } from '../../../model/fields.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Published } from '../../../model/report.ts';
 import { declareReport } from '../../../model/report.ts';
+import { factsOf, isAdopted } from '../../../protocol/terms/origin.ts';
+import { serviceReport } from '../../../protocol/terms/service-report.ts';
 import { dialects } from '../dialect/index.ts';
 import { followingNote } from '../notes.ts';
 import type { Observed } from '../observed.ts';

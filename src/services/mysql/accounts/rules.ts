@@ -1,9 +1,10 @@
 /** Decides from what the members publish how strict the accounts can be, and which are no longer used. Pure. */
-import { beganWithData } from '../../../cluster/record/epochs.ts';
-import { serviceReport } from '../../../cluster/reports/service.ts';
-import { serverReport } from '../../../failover/role/server-report.ts';
+
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
+import { beganWithData } from '../../../protocol/record/epochs.ts';
+import { serverReport } from '../../../protocol/terms/server-report.ts';
+import { serviceReport } from '../../../protocol/terms/service-report.ts';
 import type { LoginRow } from '../observed.ts';
 import type { RoleContext } from '../replication/desired/context.ts';
 import { wouldStall } from '../replication/desired/waiting.ts';

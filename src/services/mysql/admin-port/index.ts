@@ -1,11 +1,11 @@
 /** Adds the admin port to the profile: the agent's way into a server whose connections are all in use (docs/mysql/connections.md). */
 import type { BaseFacts, Profile, ServicePorts } from '../../../engine/profile/profile.ts';
-import { adminPortReport } from '../../../failover/role/admin-port-report.ts';
-import { serverReport } from '../../../failover/role/server-report.ts';
 import type { CallContext } from '../../../model/call.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { DesiredStage, Want } from '../../../model/want.ts';
+import { adminPortReport } from '../../../protocol/terms/admin-port-report.ts';
+import { serverReport } from '../../../protocol/terms/server-report.ts';
 import { sideStage } from '../../common/desired-stage.ts';
 import { earlierIn } from '../../common/observe.ts';
 import { roleStage } from '../../common/replication/role-stages.ts';

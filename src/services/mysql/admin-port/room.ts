@@ -2,9 +2,7 @@
  * Lets other members into a full server. Beyond `max_connections` it admits one privileged account, and no application. So while a
  * member needs a connection, the limit follows the number of those in use, which keeps that one connection free. Pure.
  */
-import { highestClaim } from '../../../cluster/record/epochs.ts';
-import { lastRemoval } from '../../../failover/lossless/witnesses.ts';
-import { type ServerReport, serverReport } from '../../../failover/role/server-report.ts';
+
 import { adminUser } from '../../../model/admin-port.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { field } from '../../../model/fields.ts';
@@ -14,6 +12,9 @@ import { lastKnown } from '../../../model/reading.ts';
 import type { RoleRecord } from '../../../model/roles.ts';
 import type { Text } from '../../../model/secret.ts';
 import type { Want } from '../../../model/want.ts';
+import { lastRemoval } from '../../../protocol/durability/witnesses.ts';
+import { highestClaim } from '../../../protocol/record/epochs.ts';
+import { type ServerReport, serverReport } from '../../../protocol/terms/server-report.ts';
 import { evenPaused, note, sql, waitFor } from '../desired/steps.ts';
 import { quote } from '../dialect/conditional.ts';
 import type { DialectName, ServerState } from '../observed.ts';

@@ -3,16 +3,16 @@
  * the backup runs stored.
  */
 
-import { clusterStatuses } from '../../../cluster/record/epochs.ts';
-import { newestVoters } from '../../../cluster/voters/listed.ts';
 import type { BaseFacts, ServicePorts } from '../../../engine/profile/profile.ts';
-import { serverReport } from '../../../failover/role/server-report.ts';
 import type { ArchiveJobStatus } from '../../../model/archive-status.ts';
 import type { Timing } from '../../../model/backup.ts';
 import type { BackupJobStatus } from '../../../model/backup-status.ts';
 import type { PeerAnswer } from '../../../model/peer.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { isFreshStatus } from '../../../model/report.ts';
+import { clusterStatuses } from '../../../protocol/record/epochs.ts';
+import { newestVoters } from '../../../protocol/record/voters/listed.ts';
+import { serverReport } from '../../../protocol/terms/server-report.ts';
 import { perServer } from '../../common/per-server.ts';
 import { copiesReport } from '../datadir/report.ts';
 import { logsNote } from '../notes.ts';

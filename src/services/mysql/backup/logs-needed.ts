@@ -1,7 +1,8 @@
 /** Lists who needs this server's binary logs, and from when on. Pure. */
-import { beganWithData } from '../../../cluster/record/epochs.ts';
+
 import type { BaseFacts } from '../../../engine/profile/profile.ts';
 import { lastKnown } from '../../../model/reading.ts';
+import { beganWithData } from '../../../protocol/record/epochs.ts';
 import { noCloneBecause } from '../datadir/clones.ts';
 import { givesCopies } from '../datadir/copies.ts';
 import type { Observed } from '../observed.ts';

@@ -1,7 +1,5 @@
 /** What is known about this server's data: whether it differs, was found equal, or is in doubt after a crash. Pure. */
-import { activeEpoch } from '../../../cluster/record/epochs.ts';
-import { knownVoters } from '../../../cluster/voters/listed.ts';
-import { type ComparisonReport, comparisonReport } from '../../../failover/role/comparison-report.ts';
+
 import type { ComparisonStatus, Difference, Stamp } from '../../../model/comparison.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { field } from '../../../model/fields.ts';
@@ -9,6 +7,9 @@ import { declareNote, type NoteWrites } from '../../../model/note.ts';
 import { peerStatus } from '../../../model/peer.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Published } from '../../../model/report.ts';
+import { activeEpoch } from '../../../protocol/record/epochs.ts';
+import { knownVoters } from '../../../protocol/record/voters/listed.ts';
+import { type ComparisonReport, comparisonReport } from '../../../protocol/terms/comparison-report.ts';
 import { activationIn, isUnattached } from '../../common/replication/notes.ts';
 import type { Observed } from '../observed.ts';
 

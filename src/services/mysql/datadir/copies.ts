@@ -1,8 +1,6 @@
 /** Whether this host's server can give copies of its data, whether it needs a copy itself, and that copy's progress. */
 
-import { beganWithData, highestClaim, knownClaim, lastActivated } from '../../../cluster/record/epochs.ts';
 import type { BaseFacts, ServicePorts } from '../../../engine/profile/profile.ts';
-import { serverReport } from '../../../failover/role/server-report.ts';
 import type { Files } from '../../../host/files/port.ts';
 import type { Row, Sql, SqlEndpoint } from '../../../host/sql/port.ts';
 import { isFields, parseJson } from '../../../lib/json.ts';
@@ -11,6 +9,8 @@ import type { CallContext } from '../../../model/call.ts';
 import { type CopyProgress, progressFile } from '../../../model/copy.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { PackageWant } from '../../../model/want.ts';
+import { beganWithData, highestClaim, knownClaim, lastActivated } from '../../../protocol/record/epochs.ts';
+import { serverReport } from '../../../protocol/terms/server-report.ts';
 import type { Dialect } from '../dialect/dialect.ts';
 import { number, text } from '../dialect/rows.ts';
 import type { CopyState, DialectName, LogReach, Observed, PrimaryLogs } from '../observed.ts';

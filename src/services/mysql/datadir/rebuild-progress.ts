@@ -2,11 +2,12 @@
  * Tracks a rebuild: its progress, whether one may start automatically, and whether the old data may still be needed
  * (docs/mysql/operations.md). Pure.
  */
-import { activationOf, highestClaim } from '../../../cluster/record/epochs.ts';
+
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { RebuildDecision, RebuildStep, RebuildView } from '../../../model/rebuild.ts';
 import type { RoleRecord } from '../../../model/roles.ts';
+import { activationOf, highestClaim } from '../../../protocol/record/epochs.ts';
 import { errantNote, joinedNote, openAlterNote, rebuildNote } from '../notes.ts';
 import { markerOf, type Observed } from '../observed.ts';
 import type { Input } from '../options.ts';

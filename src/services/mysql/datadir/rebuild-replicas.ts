@@ -1,11 +1,11 @@
 /** Whether the other replicas can do without this one while it is rebuilt: for the newest rows, and to acknowledge. Pure. */
 
-import { nameOfVoter } from '../../../cluster/members/digest.ts';
 import { peerStatus } from '../../../model/peer.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Voter } from '../../../model/roles.ts';
 import type { Objection } from '../../../model/switchover.ts';
 import { maxLagSeconds } from '../../../model/verdict.ts';
+import { nameOfVoter } from '../../../protocol/record/digest.ts';
 import { acknowledgersOf, otherReplicas, reportedBy } from '../../common/replication/rebuild-scope.ts';
 import { haltOf } from '../replication/desired/broken.ts';
 import type { RebuildContext } from './rebuild-context.ts';

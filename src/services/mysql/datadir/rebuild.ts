@@ -3,10 +3,10 @@
  * (docs/mysql/operations.md). Pure.
  */
 
-import { comparisonReport } from '../../../failover/role/comparison-report.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { RebuildDecision, RebuildPlan, RebuildView, RequiredCopy } from '../../../model/rebuild.ts';
+import { comparisonReport } from '../../../protocol/terms/comparison-report.ts';
 import type { NoPlan } from '../../common/replication/rebuild-scope.ts';
 import {
   acknowledgersOf,

@@ -1,12 +1,13 @@
 /** What a member publishes for those that get their data from it, and for those that keep binary logs for it. Pure. */
-import { standstillReport } from '../../../failover/backlog/standstill.ts';
-import { comparisonReport } from '../../../failover/role/comparison-report.ts';
-import type { ServerReport } from '../../../failover/role/server-report.ts';
-import { serverReport } from '../../../failover/role/server-report.ts';
+
 import { field } from '../../../model/fields.ts';
 import type { PeerStatus } from '../../../model/peer.ts';
 import type { ReportOf } from '../../../model/report.ts';
 import { declareReport } from '../../../model/report.ts';
+import { standstillReport } from '../../../operations/backlog/standstill.ts';
+import { comparisonReport } from '../../../protocol/terms/comparison-report.ts';
+import type { ServerReport } from '../../../protocol/terms/server-report.ts';
+import { serverReport } from '../../../protocol/terms/server-report.ts';
 export const copiesReport = declareReport("Copies of a MySQL or MariaDB server's data", {
   givesCopies: field.boolean('it can be a donor'),
   noCopies: field.text('why it cannot'),

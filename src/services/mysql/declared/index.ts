@@ -1,9 +1,10 @@
 /** Adds `databases` and `users` to the profile. Without these options it reads and publishes nothing more. */
-import { serviceReport } from '../../../cluster/reports/service.ts';
+
 import type { Profile } from '../../../engine/profile/profile.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown, type Reading, unknown } from '../../../model/reading.ts';
 import type { Published } from '../../../model/report.ts';
+import { serviceReport } from '../../../protocol/terms/service-report.ts';
 import { timed } from '../../common/check-verdict.ts';
 import { declaredReport } from '../../common/declared/agreement.ts';
 import { missingKeyStages } from '../../common/declared/stages.ts';

@@ -1,11 +1,11 @@
 /** The URLs that dependent services get, and whether they work yet. Pure. */
 import type { Offer } from '../../../engine/profile/profile.ts';
-import { originOf } from '../../../failover/lossless/origin.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { databaseFactsOf } from '../../../model/formed.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { docPage } from '../../../model/remedies.ts';
 import { encodeAll, type SecretBundle, type Text } from '../../../model/secret.ts';
+import { originOf } from '../../../protocol/terms/origin.ts';
 import { tlsPaths } from '../../../tls/member-paths.ts';
 import { dnsNameOf } from '../../common/replication/route53.ts';
 import { urlQuery } from '../../common/url-tls.ts';

@@ -1,11 +1,12 @@
 /** Holds a server's restart to the maintenance window, unless that restart may be a repair. */
-import { activationOf, highestClaim } from '../../../cluster/record/epochs.ts';
-import { newestVoters } from '../../../cluster/voters/listed.ts';
+
 import type { Facts } from '../../../model/facts.ts';
 import { isOpen, windowAt } from '../../../model/maintenance.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { RoleRecord } from '../../../model/roles.ts';
 import type { UnitWant } from '../../../model/want.ts';
+import { activationOf, highestClaim } from '../../../protocol/record/epochs.ts';
+import { newestVoters } from '../../../protocol/record/voters/listed.ts';
 import type { Observed, ServerState } from '../observed.ts';
 import { haltOf } from '../replication/desired/broken.ts';
 import type { ConfigInput } from './config-file.ts';

@@ -2,11 +2,12 @@
  * Decides when a change of dialect, data directory or socket may take effect. A running server keeps its old ones, and no
  * configuration change abandons the recorded primary's data. Pure.
  */
-import { highestClaim, sameHolder } from '../../../cluster/record/epochs.ts';
+
 import type { BaseFacts } from '../../../engine/profile/profile.ts';
-import { serverReport } from '../../../failover/role/server-report.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { WaitWant } from '../../../model/want.ts';
+import { highestClaim, sameHolder } from '../../../protocol/record/epochs.ts';
+import { serverReport } from '../../../protocol/terms/server-report.ts';
 import type { Parsed } from '../../common/marker-file.ts';
 import { waitFor } from '../../common/wants.ts';
 import type { Marker } from '../datadir/marker.ts';

@@ -1,10 +1,10 @@
 /** Keeps in the marker what the options `tuning` and `statistics` depend on, so that the settings are known without the record or a server. Pure. */
 
-import { originOf } from '../../../failover/lossless/origin.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { databaseFactsOf } from '../../../model/formed.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { DesiredStage } from '../../../model/want.ts';
+import { originOf } from '../../../protocol/terms/origin.ts';
 import { sideStage } from '../../common/desired-stage.ts';
 import { lacksPlugins } from '../change-over.ts';
 import { encodeMarker, type Marker, names } from '../datadir/marker.ts';

@@ -1,5 +1,5 @@
 /**
- * The SQL that fences a server (the fencing rule in docs/internals/protocol.md), as the steps that host/fence/sql.ts runs:
+ * The SQL that fences a server (the fencing rule in docs/internals/protocol.md), as the steps that guard/fence/sql.ts runs:
  * set read-only, then disconnect clients. The first step may fail while a statement holds locks; it is then retried after
  * the second. An error in a later step gets the server killed. Pure.
  *

@@ -1,7 +1,7 @@
 /** Adds the checks that forecast a stop to the profile of MariaDB and MySQL, and the large transactions to a switchover's plan. */
 import type { BaseFacts, Profile } from '../../../engine/profile/profile.ts';
-import { rollbacksReport } from '../../../failover/switchover/blockers.ts';
 import { lastKnown } from '../../../model/reading.ts';
+import { rollbacksReport } from '../../../operations/switchover/blockers.ts';
 import { checkWithForecasts, type Forecaster, forecastMs } from '../../common/forecast/check.ts';
 import { limits } from '../../common/forecast/limits.ts';
 import { Survey } from '../../common/forecast/survey.ts';

@@ -1,12 +1,13 @@
 /** The premises of MariaDB and MySQL (docs/premises.md). */
-import { knownVoters } from '../../../cluster/voters/listed.ts';
-import { freshServer } from '../../../failover/role/server-report.ts';
+
 import { shellWord } from '../../../lib/shell.ts';
 import { someNames } from '../../../lib/some-names.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { BrokenPremise } from '../../../model/premise.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { ClaimEntry } from '../../../model/roles.ts';
+import { knownVoters } from '../../../protocol/record/voters/listed.ts';
+import { freshServer } from '../../../protocol/terms/server-report.ts';
 import type { PremiseWatch } from '../../common/premises/index.ts';
 import { qualified } from '../contents/names.ts';
 import { dialects } from '../dialect/index.ts';

@@ -1,7 +1,7 @@
 /** What the delayed replica's lag is measured by. Pure. */
 
-import { unionOf } from '../../../failover/lossless/testimony.ts';
 import type { Reading } from '../../../model/reading.ts';
+import { unionOf } from '../../../protocol/durability/testimony.ts';
 import type { ServerState } from '../observed.ts';
 
 /** For the checks of lag: what a delayed replica holds back on purpose counts as applied. */

@@ -1,8 +1,9 @@
 /** Asks a new primary how far back its binary logs reach, for a delayed replica that has yet to turn to it. */
-import { knownClaim } from '../../../cluster/record/epochs.ts';
-import { addressOf } from '../../../cluster/voters/listed.ts';
+
 import type { BaseFacts, ServicePorts } from '../../../engine/profile/profile.ts';
 import type { CallContext } from '../../../model/call.ts';
+import { knownClaim } from '../../../protocol/record/epochs.ts';
+import { addressOf } from '../../../protocol/record/voters/listed.ts';
 import { attempt } from '../../common/observe.ts';
 import { delayOf } from '../../common/replication/delay.ts';
 import { observeReach } from '../datadir/copies.ts';

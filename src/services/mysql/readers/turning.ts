@@ -1,10 +1,10 @@
 /** What comes before a read replica's replication is set up again. No failover waits for it, so it may be ahead of the successor. Pure. */
 
-import { isReader } from '../../../cluster/readers.ts';
-import { isProved } from '../../../cluster/record/handovers.ts';
-import { unionOf } from '../../../failover/lossless/testimony.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Want } from '../../../model/want.ts';
+import { unionOf } from '../../../protocol/durability/testimony.ts';
+import { isProved } from '../../../protocol/record/handovers.ts';
+import { isReader } from '../../../protocol/record/readers.ts';
 import { note, sql, waitFor } from '../desired/steps.ts';
 import { followingNote, renewalNote } from '../notes.ts';
 import type { Observed } from '../observed.ts';

@@ -4,16 +4,16 @@
  */
 
 import type { LogTail } from '../../../binlog/tail.ts';
-import { activationOf, highestClaim } from '../../../cluster/record/epochs.ts';
-import { isProved, type Succession, successionOf } from '../../../cluster/record/handovers.ts';
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
-import { serverReport } from '../../../failover/role/server-report.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Published } from '../../../model/report.ts';
 import type { RoleRecord } from '../../../model/roles.ts';
 import { effectOf } from '../../../model/state.ts';
 import { isStarting } from '../../../model/units.ts';
+import { activationOf, highestClaim } from '../../../protocol/record/epochs.ts';
+import { isProved, type Succession, successionOf } from '../../../protocol/record/handovers.ts';
+import { serverReport } from '../../../protocol/terms/server-report.ts';
 import { isUnattached } from '../../common/replication/notes.ts';
 import type { Marker } from '../datadir/marker.ts';
 import { dialects } from '../dialect/index.ts';

@@ -1,15 +1,15 @@
 /** What a crashed primary's agent can tell about its replacement, from the record and the other voters. Pure. */
 
-import { quorumOf } from '../../../cluster/members/digest.ts';
-import { clusterPause } from '../../../cluster/pause.ts';
-import { highestClaim, lastActivated } from '../../../cluster/record/epochs.ts';
-import { knownVoters } from '../../../cluster/voters/listed.ts';
 import type { BaseFacts } from '../../../engine/profile/profile.ts';
-import { serverReport } from '../../../failover/role/server-report.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { type PeerStatus, peerStatus } from '../../../model/peer.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { ClaimEntry } from '../../../model/roles.ts';
+import { quorumOf } from '../../../protocol/record/digest.ts';
+import { highestClaim, lastActivated } from '../../../protocol/record/epochs.ts';
+import { clusterPause } from '../../../protocol/record/pause.ts';
+import { knownVoters } from '../../../protocol/record/voters/listed.ts';
+import { serverReport } from '../../../protocol/terms/server-report.ts';
 import type { Input } from '../options.ts';
 
 const isSelf = ({ identity }: BaseFacts, instance: string | undefined): boolean =>

@@ -1,11 +1,11 @@
 /** What an old primary of MySQL notes for the verdict on its failover. Pure. */
 
-import { serverReport } from '../../../failover/role/server-report.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { NoteWrites } from '../../../model/note.ts';
 import { peerStatus } from '../../../model/peer.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { DesiredStage, Want } from '../../../model/want.ts';
+import { serverReport } from '../../../protocol/terms/server-report.ts';
 import { awaitsReturn, returnedNote, returnedStages } from '../../common/replication/returned.ts';
 import { note } from '../desired/steps.ts';
 import type { Dialect } from '../dialect/dialect.ts';

@@ -3,12 +3,6 @@
  * and they are saved (the rejoin rule in docs/internals/protocol.md). Pure.
  */
 
-import { nameOfVoter } from '../../../cluster/members/digest.ts';
-import { clusterPause } from '../../../cluster/pause.ts';
-import { activationOf, knownClaim } from '../../../cluster/record/epochs.ts';
-import { isProved } from '../../../cluster/record/handovers.ts';
-import { serverReport } from '../../../failover/role/server-report.ts';
-import { executedForRepair, peerOf } from '../../../failover/role/voters.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { breachOf } from '../../../model/premise.ts';
 import { lastKnown } from '../../../model/reading.ts';
@@ -17,6 +11,12 @@ import type { Published } from '../../../model/report.ts';
 import { effectOf, pauseInForce } from '../../../model/state.ts';
 import type { Objection } from '../../../model/switchover.ts';
 import { isStarting } from '../../../model/units.ts';
+import { nameOfVoter } from '../../../protocol/record/digest.ts';
+import { activationOf, knownClaim } from '../../../protocol/record/epochs.ts';
+import { isProved } from '../../../protocol/record/handovers.ts';
+import { clusterPause } from '../../../protocol/record/pause.ts';
+import { serverReport } from '../../../protocol/terms/server-report.ts';
+import { executedForRepair, peerOf } from '../../../protocol/terms/voters.ts';
 import { brokenBefore } from '../../common/premises/note.ts';
 import { isUnattached } from '../../common/replication/notes.ts';
 import { otherReplicas, reportedBy } from '../../common/replication/rebuild-scope.ts';

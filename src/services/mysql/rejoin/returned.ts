@@ -1,12 +1,12 @@
 /** Finds what an old primary or its read replica has beyond the current primary, while it is as that epoch left it. Pure. */
 
-import { isReader } from '../../../cluster/readers.ts';
-import { highestClaim } from '../../../cluster/record/epochs.ts';
-import { isProved, type Succession, successionOf } from '../../../cluster/record/handovers.ts';
-import { executedForRepair, peerOf } from '../../../failover/role/voters.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { RoleRecord } from '../../../model/roles.ts';
+import { highestClaim } from '../../../protocol/record/epochs.ts';
+import { isProved, type Succession, successionOf } from '../../../protocol/record/handovers.ts';
+import { isReader } from '../../../protocol/record/readers.ts';
+import { executedForRepair, peerOf } from '../../../protocol/terms/voters.ts';
 import type { Marker } from '../datadir/marker.ts';
 import { followingNote } from '../notes.ts';
 import type { RoleContext } from '../replication/desired/context.ts';

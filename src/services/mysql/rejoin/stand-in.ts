@@ -3,12 +3,12 @@
  * Until then no other server could acknowledge that replica's commits. Pure.
  */
 
-import { activationOf, highestClaim } from '../../../cluster/record/epochs.ts';
-import { newestVoters } from '../../../cluster/voters/listed.ts';
-import { serverReport } from '../../../failover/role/server-report.ts';
-import { peerOf } from '../../../failover/role/voters.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
+import { activationOf, highestClaim } from '../../../protocol/record/epochs.ts';
+import { newestVoters } from '../../../protocol/record/voters/listed.ts';
+import { serverReport } from '../../../protocol/terms/server-report.ts';
+import { peerOf } from '../../../protocol/terms/voters.ts';
 import { isUnattached } from '../../common/replication/notes.ts';
 
 export interface StandIn {

@@ -1,12 +1,12 @@
 /** Compares an old primary's transactions with its successor's, and saves those that no replica has acknowledged. Pure. */
 
-import type { Succession } from '../../../cluster/record/handovers.ts';
-import { executedForRepair, peerOf } from '../../../failover/role/voters.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { stateDirectory } from '../../../model/places.ts';
 import type { RoleRecord } from '../../../model/roles.ts';
 import type { EffectRef } from '../../../model/state.ts';
 import type { DoWant } from '../../../model/want.ts';
+import type { Succession } from '../../../protocol/record/handovers.ts';
+import { executedForRepair, peerOf } from '../../../protocol/terms/voters.ts';
 import type { Marker } from '../datadir/marker.ts';
 import type { Dialect } from '../dialect/dialect.ts';
 import type { Selection } from '../gtid/select.ts';

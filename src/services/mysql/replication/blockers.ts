@@ -3,7 +3,6 @@
  * last commits. It names no statement's text, because anybody may ask a peer.
  */
 
-import { highestClaim } from '../../../cluster/record/epochs.ts';
 import type { BaseFacts, ServicePorts } from '../../../engine/profile/profile.ts';
 import { type Ask, askerOf, type Row } from '../../../host/sql/port.ts';
 import type { CallContext } from '../../../model/call.ts';
@@ -11,6 +10,7 @@ import { withTransactions } from '../../../model/open-transactions.ts';
 import { processlist } from '../../../model/processlist.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { caughtUpSeconds, stallSeconds } from '../../../model/switchover.ts';
+import { highestClaim } from '../../../protocol/record/epochs.ts';
 import { quoteName } from '../contents/names.ts';
 import { number, text } from '../dialect/rows.ts';
 import type { Blockers, Blocking, DialectName, ReplicationState } from '../observed.ts';

@@ -1,16 +1,16 @@
 /** This server's part in durable commits: its agent's notes, and the report that is published (docs/durability.md). Pure. */
 
-import { lastActivated } from '../../../cluster/record/epochs.ts';
-import { addressOf } from '../../../cluster/voters/listed.ts';
 import type { BaseFacts } from '../../../engine/profile/profile.ts';
-import { type Durability, wantedDurability } from '../../../failover/lossless/origin.ts';
-import type { DurabilityReport } from '../../../failover/lossless/report.ts';
-import { type Notes, testimonyOf, unionOf } from '../../../failover/lossless/testimony.ts';
-import type { Gtids } from '../../../failover/role/types.ts';
-import { hasBeenOutdated } from '../../../failover/upgrade/order.ts';
 import { formedNow } from '../../../model/formed.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Holder, Origin, RoleRecord } from '../../../model/roles.ts';
+import { hasBeenOutdated } from '../../../operations/upgrade/order.ts';
+import { type Notes, testimonyOf, unionOf } from '../../../protocol/durability/testimony.ts';
+import { lastActivated } from '../../../protocol/record/epochs.ts';
+import { addressOf } from '../../../protocol/record/voters/listed.ts';
+import type { DurabilityReport } from '../../../protocol/terms/durability-report.ts';
+import { type Durability, wantedDurability } from '../../../protocol/terms/origin.ts';
+import type { Gtids } from '../../../protocol/terms/types.ts';
 import { isStandIn } from '../../common/replication/in-sync.ts';
 import { currentNote, isUnattached, witnessNote } from '../../common/replication/notes.ts';
 import type { Marker } from '../datadir/marker.ts';

@@ -1,11 +1,11 @@
 /** What this host's server adds to the agents' election (the election rule in docs/internals/protocol.md). Pure. */
 
-import { highestClaim } from '../../../cluster/record/epochs.ts';
-import { serverReport } from '../../../failover/role/server-report.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Published } from '../../../model/report.ts';
 import { pauseInForce } from '../../../model/state.ts';
+import { highestClaim } from '../../../protocol/record/epochs.ts';
+import { serverReport } from '../../../protocol/terms/server-report.ts';
 import { openingNote } from '../../common/replication/notes.ts';
 import { declinedOrder } from '../../common/replication/switchover.ts';
 import { dialects } from '../dialect/index.ts';

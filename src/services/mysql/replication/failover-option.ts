@@ -1,13 +1,13 @@
 /** Who replaces a lost primary: what the option `failover` says, or else the cluster's default. Pure. */
 import { areAllUpgraded } from '../../../cluster/members/upgraded.ts';
-import { hasSafeDefaults } from '../../../cluster/record/change-over.ts';
-import { lastActivated } from '../../../cluster/record/epochs.ts';
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
-import { wantedDurability } from '../../../failover/lossless/origin.ts';
 import type { Elects } from '../../../model/election.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { RoleRecord } from '../../../model/roles.ts';
+import { hasSafeDefaults } from '../../../protocol/record/change-over.ts';
+import { lastActivated } from '../../../protocol/record/epochs.ts';
+import { wantedDurability } from '../../../protocol/terms/origin.ts';
 import { hasOrchestrator, type MysqlOptions } from '../options.ts';
 
 type Input = Pick<ProfileInput<MysqlOptions>, 'options' | 'config'>;

@@ -1,11 +1,11 @@
 /** Asks the primary what a replica must have received to become a witness (the successor rule in docs/internals/protocol.md). */
 
-import { activationOf, highestClaim } from '../../../cluster/record/epochs.ts';
 import type { BaseFacts, ServicePorts } from '../../../engine/profile/profile.ts';
-import { isCurrent } from '../../../failover/lossless/testimony.ts';
-import { lastRemoval } from '../../../failover/lossless/witnesses.ts';
 import type { CallContext } from '../../../model/call.ts';
 import { lastKnown } from '../../../model/reading.ts';
+import { isCurrent } from '../../../protocol/durability/testimony.ts';
+import { lastRemoval } from '../../../protocol/durability/witnesses.ts';
+import { activationOf, highestClaim } from '../../../protocol/record/epochs.ts';
 import { attempt } from '../../common/observe.ts';
 import { otherPrimary } from '../datadir/copies.ts';
 import { text } from '../dialect/rows.ts';

@@ -1,7 +1,8 @@
 /** Decides whether this server is passive: it replicates, but acknowledges only as a stand-in and is promoted only by an operator. Pure. */
-import { isReader } from '../../../cluster/readers.ts';
+
 import type { BaseFacts } from '../../../engine/profile/profile.ts';
-import { whyOutdated } from '../../../failover/upgrade/order.ts';
+import { whyOutdated } from '../../../operations/upgrade/order.ts';
+import { isReader } from '../../../protocol/record/readers.ts';
 import type { ServerState } from '../observed.ts';
 import type { Input } from '../options.ts';
 

@@ -1,7 +1,7 @@
 /** The answer to a load balancer's probe, from the server's current state and the role record. Pure. */
 
-import type { ActivationNote } from '../../../failover/role/types.ts';
 import type { Serving } from '../../../model/verdict.ts';
+import type { ActivationNote } from '../../../protocol/terms/types.ts';
 import type { RecordedRole } from '../../common/replication/recorded-role.ts';
 import type { ServerState } from '../observed.ts';
 import { haltOf } from './desired/broken.ts';

@@ -3,12 +3,12 @@
  * transaction keeps a thread at work, and so is no standstill.
  */
 
-import type { Standstill } from '../../../failover/backlog/standstill.ts';
 import type { Row, Sql } from '../../../host/sql/port.ts';
 import type { CallContext } from '../../../model/call.ts';
 import { withTransactions } from '../../../model/open-transactions.ts';
 import { processlist } from '../../../model/processlist.ts';
 import { maxLagSeconds } from '../../../model/verdict.ts';
+import type { Standstill } from '../../../operations/backlog/standstill.ts';
 import { perServer } from '../../common/per-server.ts';
 import type { Dialect } from '../dialect/dialect.ts';
 import { number, text } from '../dialect/rows.ts';

@@ -1,10 +1,10 @@
 /** The check `durability`: whether the primary commits as its epoch promises, and whether commits wait. Pure. */
 
-import { clusterStatuses, highestClaim } from '../../../cluster/record/epochs.ts';
 import type { BaseFacts } from '../../../engine/profile/profile.ts';
-import { acknowledgersOf, type Reports } from '../../../failover/drill/acknowledgers.ts';
-import { reasonsOf } from '../../../failover/drill/lossless.ts';
 import { lastKnown } from '../../../model/reading.ts';
+import { acknowledgersOf, type Reports } from '../../../operations/drill/acknowledgers.ts';
+import { reasonsOf } from '../../../operations/drill/lossless.ts';
+import { clusterStatuses, highestClaim } from '../../../protocol/record/epochs.ts';
 import { type CheckVerdict, defineCheck } from '../../common/check-verdict.ts';
 import { cancelledWarning } from '../../common/replication/cancelled-commits.ts';
 import type { RecordedRole } from '../../common/replication/recorded-role.ts';

@@ -1,13 +1,14 @@
 /** The optional stages of a standby: its primary stays read-only and replicates from the source. Pure. */
-import { originOf } from '../../../failover/lossless/origin.ts';
-import { decideRole } from '../../../failover/role/decide.ts';
-import { serverReport } from '../../../failover/role/server-report.ts';
+
 import type { Facts } from '../../../model/facts.ts';
 import { field } from '../../../model/fields.ts';
 import { declareNote } from '../../../model/note.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { sourceKey } from '../../../model/source.ts';
 import type { DesiredStage, Want } from '../../../model/want.ts';
+import { decideRole } from '../../../protocol/role/decide.ts';
+import { originOf } from '../../../protocol/terms/origin.ts';
+import { serverReport } from '../../../protocol/terms/server-report.ts';
 import { tlsPaths } from '../../../tls/member-paths.ts';
 import { sideStage } from '../../common/desired-stage.ts';
 import { authorityFileOf } from '../../common/source-option.ts';

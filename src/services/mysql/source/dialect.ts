@@ -1,7 +1,8 @@
 /** How activation, fencing and errant transactions differ in a standby cluster. Pure. */
-import { serverReport } from '../../../failover/role/server-report.ts';
+
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
+import { serverReport } from '../../../protocol/terms/server-report.ts';
 import type { Dialect } from '../dialect/dialect.ts';
 import { dialects } from '../dialect/index.ts';
 import type { Observed } from '../observed.ts';

@@ -1,10 +1,11 @@
 /** What the primary of a standby reports about its source: to its peers, and as the check `source`. Pure. */
-import { serverReport } from '../../../failover/role/server-report.ts';
+
 import { lastKnown } from '../../../model/reading.ts';
 import { docPage } from '../../../model/remedies.ts';
 import type { Published } from '../../../model/report.ts';
 import type { SourceStatus } from '../../../model/source.ts';
 import { maxLagSeconds } from '../../../model/verdict.ts';
+import { serverReport } from '../../../protocol/terms/server-report.ts';
 import { type CheckVerdict, defineCheck } from '../../common/check-verdict.ts';
 import { dialects } from '../dialect/index.ts';
 import type { Observed } from '../observed.ts';

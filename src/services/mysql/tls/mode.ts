@@ -1,11 +1,11 @@
 /** Derives the TLS mode that a cluster is to have from its options and its origin. Pure. */
 
-import { changeOverOf, hasSafeDefaults } from '../../../cluster/record/change-over.ts';
 import { rewoundNote } from '../../../cluster/reports/rewind.ts';
-import { factsOf, isAdopted, originOf } from '../../../failover/lossless/origin.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { RoleRecord } from '../../../model/roles.ts';
+import { changeOverOf, hasSafeDefaults } from '../../../protocol/record/change-over.ts';
+import { factsOf, isAdopted, originOf } from '../../../protocol/terms/origin.ts';
 import { type TlsMode, type TlsOption, tlsSettingsOf } from '../../common/tls-option.ts';
 import { spellings, variableName } from '../settings/reserved.ts';
 

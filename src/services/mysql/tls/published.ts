@@ -1,8 +1,8 @@
 /** What a member tells the others about TLS to the database servers. Each step of a change follows from it. Pure. */
 import * as z from 'zod';
-import { serverReport } from '../../../failover/role/server-report.ts';
 import type { ServiceReports } from '../../../model/report.ts';
 import { declareReport } from '../../../model/report.ts';
+import { serverReport } from '../../../protocol/terms/server-report.ts';
 
 const ids = z.array(z.string()).readonly();
 

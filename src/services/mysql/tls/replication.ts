@@ -1,6 +1,7 @@
 /** Decides which TLS options a replica's receiver is to have, and when wrong ones are corrected. Pure. */
-import { serverReport } from '../../../failover/role/server-report.ts';
+
 import { peerStatus } from '../../../model/peer.ts';
+import { serverReport } from '../../../protocol/terms/server-report.ts';
 import type { SourceTls } from '../dialect/tls.ts';
 import { followingNote, renewalNote } from '../notes.ts';
 import type { ReplicationState } from '../observed.ts';

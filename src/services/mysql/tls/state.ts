@@ -1,7 +1,5 @@
 /** Gathers the input of the TLS decisions from the facts, and builds what this member publishes. Pure. */
 import * as z from 'zod';
-import { highestClaim } from '../../../cluster/record/epochs.ts';
-import { serviceReport } from '../../../cluster/reports/service.ts';
 import type { BaseFacts } from '../../../engine/profile/profile.ts';
 import { sha256 } from '../../../lib/sha256.ts';
 import type { Facts } from '../../../model/facts.ts';
@@ -9,6 +7,8 @@ import { field } from '../../../model/fields.ts';
 import { declareNote } from '../../../model/note.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Published } from '../../../model/report.ts';
+import { highestClaim } from '../../../protocol/record/epochs.ts';
+import { serviceReport } from '../../../protocol/terms/service-report.ts';
 import { accountsNeedTls, requirementOn } from '../accounts/requirement.ts';
 import type { Observed } from '../observed.ts';
 import type { Input } from '../options.ts';

@@ -1,14 +1,14 @@
 /** Stage `<service>/upgrade`: saves the newest order, and starts each step in a unit that outlives the agent. Pure. */
 
+import type { Facts } from '../../../model/facts.ts';
+import { type UpgradeJob, type UpgradeOrder, type UpgradeStep, upgradeUnit } from '../../../model/upgrade.ts';
+import type { DesiredStage, WaitWant, Want } from '../../../model/want.ts';
 import {
   newerOrder,
   orderInForce,
   upgradeOrderNote,
   upgradeStepNote,
-} from '../../../failover/upgrade/order.ts';
-import type { Facts } from '../../../model/facts.ts';
-import { type UpgradeJob, type UpgradeOrder, type UpgradeStep, upgradeUnit } from '../../../model/upgrade.ts';
-import type { DesiredStage, WaitWant, Want } from '../../../model/want.ts';
+} from '../../../operations/upgrade/order.ts';
 import { sideStage } from '../../common/desired-stage.ts';
 import { roleStage } from '../../common/replication/role-stages.ts';
 import { withConsent } from '../../common/wants.ts';

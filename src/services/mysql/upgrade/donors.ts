@@ -1,6 +1,7 @@
 /** Chooses the donors of a copy while an upgrade leaves the cluster with two versions. Pure. */
-import { isUpgraded } from '../../../failover/upgrade/order.ts';
+
 import type { UpgradeOrder } from '../../../model/upgrade.ts';
+import { isUpgraded } from '../../../operations/upgrade/order.ts';
 import type { DonorReport } from '../datadir/report.ts';
 
 interface Peer {

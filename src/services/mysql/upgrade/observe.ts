@@ -1,11 +1,11 @@
 /** Reads how far this host has come in an upgrade, and whether its image has a newer series than the cluster. */
 
 import type { BaseFacts, ServicePorts } from '../../../engine/profile/profile.ts';
-import { seriesOf } from '../../../failover/election/candidates.ts';
-import { serverReport } from '../../../failover/role/server-report.ts';
-import { orderInForce, parseProgress } from '../../../failover/upgrade/order.ts';
 import type { CallContext } from '../../../model/call.ts';
 import { upgradeFile, upgradeUnit } from '../../../model/upgrade.ts';
+import { orderInForce, parseProgress } from '../../../operations/upgrade/order.ts';
+import { seriesOf } from '../../../protocol/succession/election/candidates.ts';
+import { serverReport } from '../../../protocol/terms/server-report.ts';
 import { attempt, unitOf } from '../../common/observe.ts';
 import type { Observed } from '../observed.ts';
 

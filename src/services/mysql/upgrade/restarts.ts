@@ -1,11 +1,12 @@
 /** Holds the restart of a replica on which all commits depend, because an upgrade has left another voter passive. Pure. */
-import { highestClaim } from '../../../cluster/record/epochs.ts';
-import { newestVoters } from '../../../cluster/voters/listed.ts';
-import { serverReport } from '../../../failover/role/server-report.ts';
+
 import type { Facts } from '../../../model/facts.ts';
 import { peerStatus } from '../../../model/peer.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { UnitWant } from '../../../model/want.ts';
+import { highestClaim } from '../../../protocol/record/epochs.ts';
+import { newestVoters } from '../../../protocol/record/voters/listed.ts';
+import { serverReport } from '../../../protocol/terms/server-report.ts';
 import type { Observed } from '../observed.ts';
 
 /** Undefined if commits would go on during the restart, or do not depend on it. */

@@ -1,14 +1,5 @@
 /** This host's part in an upgrade: its next step, and what it publishes. Pure. */
-import { upgradeClusterOf } from '../../../failover/upgrade/cluster.ts';
-import { type NextStep, nextStepOf, stepsDone } from '../../../failover/upgrade/next.ts';
-import {
-  changesSeries,
-  savedOrder,
-  upgradeStatusReport,
-  upgradeStepNote,
-  upgradeSwitchoverNote,
-  wantedRelease,
-} from '../../../failover/upgrade/order.ts';
+
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Published } from '../../../model/report.ts';
@@ -19,6 +10,16 @@ import {
   type UpgradeStep,
   upgradeSteps,
 } from '../../../model/upgrade.ts';
+import { upgradeClusterOf } from '../../../operations/upgrade/cluster.ts';
+import { type NextStep, nextStepOf, stepsDone } from '../../../operations/upgrade/next.ts';
+import {
+  changesSeries,
+  savedOrder,
+  upgradeStatusReport,
+  upgradeStepNote,
+  upgradeSwitchoverNote,
+  wantedRelease,
+} from '../../../operations/upgrade/order.ts';
 import type { Observed } from '../observed.ts';
 
 export interface UpgradeState {

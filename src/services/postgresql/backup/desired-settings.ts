@@ -1,13 +1,13 @@
 /** pgBackRest's configuration file, and the server's settings that send the WAL to it. Pure. */
 
 import { posix } from 'node:path';
-import { countedMembers } from '../../../cluster/members/digest.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { archiveTimeoutMs, retentionOptions } from '../../../model/repository.ts';
 import { type Credential, type SecretBundle, secretMatches, type Text } from '../../../model/secret.ts';
 import { type Machine, transferShare } from '../../../model/transfer.ts';
 import type { FileWant, Want } from '../../../model/want.ts';
+import { countedMembers } from '../../../protocol/record/digest.ts';
 import { heading, textFile } from '../../common/desired-files.ts';
 import { lasting, privateFile, refuse, waitFor } from '../../common/wants.ts';
 import { archiveScript, archiveScriptPath, singleArchiveScript } from './archive-script.ts';

@@ -1,12 +1,12 @@
 /** The systemd timers that make a service's backups and verify them, outside the agent. Pure. */
 
-import { activeEpoch } from '../../../cluster/record/epochs.ts';
 import { backupsReport, turnIn } from '../../../cluster/reports/backups.ts';
-import { backupPeersOf } from '../../../failover/members/backup-turn.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { backupUnitOf } from '../../../model/repository.ts';
 import type { Want } from '../../../model/want.ts';
+import { backupPeersOf } from '../../../operations/members/backup-turn.ts';
+import { activeEpoch } from '../../../protocol/record/epochs.ts';
 import { heading } from '../../common/desired-files.ts';
 import type { TimerFiles } from '../../common/desired-timer.ts';
 import { unitPathOf } from '../../common/desired-timer.ts';

@@ -1,11 +1,11 @@
 /** What backups add to a PostgreSQL service: their stages, and what comes before a new database. Pure. */
 
 import { areAllUpgraded } from '../../../cluster/members/upgraded.ts';
-import { activeEpoch } from '../../../cluster/record/epochs.ts';
 import type { BaseFacts } from '../../../engine/profile/profile.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { backupUnitOf, locationOf } from '../../../model/repository.ts';
 import type { DesiredStage, PackageWant, Want } from '../../../model/want.ts';
+import { activeEpoch } from '../../../protocol/record/epochs.ts';
 import { beginOfClone } from '../../common/clone-option.ts';
 import { textFile } from '../../common/desired-files.ts';
 import { stagesFor } from '../../common/desired-stage.ts';

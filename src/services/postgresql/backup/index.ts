@@ -1,12 +1,12 @@
 /** Adds backups to the profile: their validation, stages, checks and files. */
 
 import { backupsReport } from '../../../cluster/reports/backups.ts';
-import { serviceReport } from '../../../cluster/reports/service.ts';
 import type { Profile } from '../../../engine/profile/profile.ts';
-import { backupPeersOf, publishTurn } from '../../../failover/members/backup-turn.ts';
 import { cloneRecordSchema } from '../../../model/clone-record.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { locationOf } from '../../../model/repository.ts';
+import { backupPeersOf, publishTurn } from '../../../operations/members/backup-turn.ts';
+import { serviceReport } from '../../../protocol/terms/service-report.ts';
 import { tlsMaterial } from '../../../tls/sources.ts';
 import { timed } from '../../common/check-verdict.ts';
 import { earlierIn } from '../../common/observe.ts';

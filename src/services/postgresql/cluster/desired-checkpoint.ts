@@ -3,8 +3,8 @@
  * few left. After a promotion it does so at once. Pure.
  */
 
-import type { ServerReport } from '../../../failover/role/server-report.ts';
 import type { DesiredStage } from '../../../model/want.ts';
+import type { ServerReport } from '../../../protocol/terms/server-report.ts';
 import { sideStage } from '../../common/desired-stage.ts';
 import { inquiriesIn } from '../../common/replication/switchover.ts';
 import { evenFull, evenPaused, waitFor } from '../../common/wants.ts';

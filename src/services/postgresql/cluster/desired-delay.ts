@@ -1,10 +1,10 @@
 /** The delayed replica: its setting, the WAL that it must not replay after a failover, and the primary's heartbeat for it. Pure. */
 
-import { isMoving } from '../../../failover/election/outage.ts';
 import { segmentName } from '../../../lib/postgresql-wal.ts';
 import { field } from '../../../model/fields.ts';
 import { declareNote } from '../../../model/note.ts';
 import type { DesiredStage, FileWant, Want } from '../../../model/want.ts';
+import { isMoving } from '../../../protocol/succession/election/outage.ts';
 import { sideStage } from '../../common/desired-stage.ts';
 import { configuredDelay } from '../../common/replication/delay.ts';
 import { choiceWants, wantedDelay } from '../../common/replication/delay-choice.ts';

@@ -1,7 +1,5 @@
 /** Replaces a member's data: by pg_rewind, from the repository, or by a copy. An order on disk drives it, and a unit of its own does the work. Pure. */
 
-import { nameOfVoter } from '../../../cluster/members/digest.ts';
-import { activeEpoch } from '../../../cluster/record/epochs.ts';
 import type { BaseFacts } from '../../../engine/profile/profile.ts';
 import { showProgress } from '../../../lib/quantity.ts';
 import { shellWord } from '../../../lib/shell.ts';
@@ -9,6 +7,8 @@ import { lastKnown } from '../../../model/reading.ts';
 import type { Voter } from '../../../model/roles.ts';
 import { maxLagSeconds } from '../../../model/verdict.ts';
 import type { Want } from '../../../model/want.ts';
+import { nameOfVoter } from '../../../protocol/record/digest.ts';
+import { activeEpoch } from '../../../protocol/record/epochs.ts';
 import { textFile } from '../../common/desired-files.ts';
 import { commandOf } from '../../common/desired-unit.ts';
 import { doStep, lasting, loadAndStart, stopUnit, waitFor } from '../../common/wants.ts';

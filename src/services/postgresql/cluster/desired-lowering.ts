@@ -1,9 +1,9 @@
 /** Lowers the limits that no standby may have below its primary's. That takes a restart of the primary, without a switchover. Pure. */
 
-import { isReader } from '../../../cluster/readers.ts';
-import { isMoving } from '../../../failover/election/outage.ts';
 import { isOpen, windowAt } from '../../../model/maintenance.ts';
 import type { UnitWant, Want } from '../../../model/want.ts';
+import { isReader } from '../../../protocol/record/readers.ts';
+import { isMoving } from '../../../protocol/succession/election/outage.ts';
 import { drainPoolers } from '../../common/replication/sessions.ts';
 import { loweredNote } from '../notes.ts';
 import { markerOf } from '../observed.ts';

@@ -1,7 +1,5 @@
 /** The wants of the primary: its promotion, its quorum, the replicas' login, and its stop for a switchover. Pure. */
 
-import { nameOfVoter } from '../../../cluster/members/digest.ts';
-import { activeEpoch } from '../../../cluster/record/epochs.ts';
 import { historyName } from '../../../lib/postgresql-wal.ts';
 import { applicationTimeouts } from '../../../model/postgresql-session.ts';
 import { lastKnown } from '../../../model/reading.ts';
@@ -9,6 +7,8 @@ import { scramVerifiers, secretTag } from '../../../model/secret.ts';
 import { pauseInForce } from '../../../model/state.ts';
 import type { ClientSessions } from '../../../model/switchover.ts';
 import type { DoWant, Want } from '../../../model/want.ts';
+import { nameOfVoter } from '../../../protocol/record/digest.ts';
+import { activeEpoch } from '../../../protocol/record/epochs.ts';
 import { noteActivation, withLease } from '../../common/replication/activation.ts';
 import type { Decided, ReplicationDriver } from '../../common/replication/driver.ts';
 import { inIncarnation, resigningNote, unattachedNote } from '../../common/replication/notes.ts';

@@ -1,13 +1,13 @@
 /** The wants of a standby: it follows the primary, drains, or fetches from another replica. Pure. */
 
-import { isReader } from '../../../cluster/readers.ts';
-import { activationOf, activeEpoch } from '../../../cluster/record/epochs.ts';
-import type { WitnessNote } from '../../../failover/lossless/testimony.ts';
-import { isCurrent } from '../../../failover/lossless/testimony.ts';
 import { historyName } from '../../../lib/postgresql-wal.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Voter } from '../../../model/roles.ts';
 import type { DoWant, Want } from '../../../model/want.ts';
+import type { WitnessNote } from '../../../protocol/durability/testimony.ts';
+import { isCurrent } from '../../../protocol/durability/testimony.ts';
+import { activationOf, activeEpoch } from '../../../protocol/record/epochs.ts';
+import { isReader } from '../../../protocol/record/readers.ts';
 import { delayOf } from '../../common/replication/delay.ts';
 import type { Decided } from '../../common/replication/driver.ts';
 import { untilInSync } from '../../common/replication/in-sync.ts';

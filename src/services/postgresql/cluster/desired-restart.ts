@@ -1,12 +1,12 @@
 /** Decides when a member's server may restart, and when it must although its files are unchanged. Pure. */
 
-import { isReader } from '../../../cluster/readers.ts';
-import { activeEpoch } from '../../../cluster/record/epochs.ts';
-import { voterIds } from '../../../cluster/voters/listed.ts';
-import { isMoving } from '../../../failover/election/outage.ts';
 import { isOpen, type WindowTimes, windowAt } from '../../../model/maintenance.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { UnitWant } from '../../../model/want.ts';
+import { activeEpoch } from '../../../protocol/record/epochs.ts';
+import { isReader } from '../../../protocol/record/readers.ts';
+import { voterIds } from '../../../protocol/record/voters/listed.ts';
+import { isMoving } from '../../../protocol/succession/election/outage.ts';
 import type { ServerState } from './observed.ts';
 import { limitSettings } from './program.ts';
 import { holderReport, isHolder, memberOf, reportBy, serverOf } from './reports.ts';

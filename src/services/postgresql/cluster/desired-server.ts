@@ -1,13 +1,13 @@
 /** The stages of a member's server. They are a single server's, with the cluster's data, start and restarts. Pure. */
 
-import { activeEpoch } from '../../../cluster/record/epochs.ts';
-import { decideVoters } from '../../../cluster/voters/voters.ts';
-import { isTerminated } from '../../../failover/role/voters.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { Program } from '../../../model/program.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { restoredName } from '../../../model/repository.ts';
 import type { DesiredStage, FileWant, Want } from '../../../model/want.ts';
+import { activeEpoch } from '../../../protocol/record/epochs.ts';
+import { decideVoters } from '../../../protocol/record/voters/voters.ts';
+import { isTerminated } from '../../../protocol/terms/voters.ts';
 import { programWants } from '../../common/desired-program.ts';
 import { ownStage } from '../../common/desired-stage.ts';
 import { create as createEntry } from '../../common/desired-steps.ts';

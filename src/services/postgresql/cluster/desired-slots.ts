@@ -3,10 +3,10 @@
  * slots, so no replica depends on one to connect. Pure.
  */
 
-import { isMoving } from '../../../failover/election/outage.ts';
 import { parseLsn } from '../../../lib/postgresql-wal.ts';
 import type { MemberList } from '../../../model/membership.ts';
 import type { DesiredStage } from '../../../model/want.ts';
+import { isMoving } from '../../../protocol/succession/election/outage.ts';
 import { sideStage } from '../../common/desired-stage.ts';
 import { evenFull, evenPaused } from '../../common/wants.ts';
 import { holdSlot, isReceiverSlot } from '../slots/names.ts';

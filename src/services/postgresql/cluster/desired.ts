@@ -1,11 +1,11 @@
 /** The replication driver of PostgreSQL, and the stages of a cluster's member. Pure. */
 
-import { isMoving } from '../../../failover/election/outage.ts';
-import { decideRole } from '../../../failover/role/decide.ts';
-import type { RoleDecision } from '../../../failover/role/types.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { DesiredStage } from '../../../model/want.ts';
+import { decideRole } from '../../../protocol/role/decide.ts';
+import { isMoving } from '../../../protocol/succession/election/outage.ts';
+import type { RoleDecision } from '../../../protocol/terms/types.ts';
 import { missingKeys, peerKeyUse } from '../../common/desired-secret.ts';
 import { ownStage } from '../../common/desired-stage.ts';
 import { coordinatorStages } from '../../common/replication/coordinator.ts';

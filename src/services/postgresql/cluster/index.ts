@@ -1,8 +1,8 @@
 /** Profile `postgresql` with `replication: true`: a standby until the role record names it the primary. */
 
-import { clusterPause } from '../../../cluster/pause.ts';
 import type { PrimaryOperations, Profile } from '../../../engine/profile/profile.ts';
 import { known } from '../../../model/reading.ts';
+import { clusterPause } from '../../../protocol/record/pause.ts';
 import { timed } from '../../common/check-verdict.ts';
 import { within } from '../../common/observe.ts';
 import { actionAdvice } from '../../common/replication/actions.ts';

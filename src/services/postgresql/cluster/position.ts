@@ -3,8 +3,8 @@
  * `1:0/3000060,2.5f0c91d2:0/4A00000`. Two servers can give the same number to different timelines, so each promotion adds a tag. Pure.
  */
 
-import type { Gtids } from '../../../failover/role/types.ts';
 import { parseLsn } from '../../../lib/postgresql-wal.ts';
+import type { Gtids } from '../../../protocol/terms/types.ts';
 export interface Span {
   readonly timeline: number;
   /** Empty for a timeline that no agent began. */

@@ -1,20 +1,20 @@
 /** Builds the input of the role decision for a member, and what its agent publishes. Pure. */
 
-import { isReader } from '../../../cluster/readers.ts';
-import { activationOf, activeEpoch } from '../../../cluster/record/epochs.ts';
-import { serviceReport } from '../../../cluster/reports/service.ts';
-import { addressOf, voterIds } from '../../../cluster/voters/listed.ts';
-import { publishComing } from '../../../failover/change-over/report.ts';
-import { wantedDurability } from '../../../failover/lossless/origin.ts';
-import type { DurabilityReport } from '../../../failover/lossless/report.ts';
-import { waitsForTwo } from '../../../failover/lossless/terms.ts';
-import { serverReport } from '../../../failover/role/server-report.ts';
-import type { RoleInput } from '../../../failover/role/types.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Published } from '../../../model/report.ts';
 import type { ClaimEntry } from '../../../model/roles.ts';
 import { stallSeconds } from '../../../model/switchover.ts';
+import { waitsForTwo } from '../../../protocol/durability/terms.ts';
+import { activationOf, activeEpoch } from '../../../protocol/record/epochs.ts';
+import { isReader } from '../../../protocol/record/readers.ts';
+import { addressOf, voterIds } from '../../../protocol/record/voters/listed.ts';
+import { publishComing } from '../../../protocol/terms/change-over-report.ts';
+import type { DurabilityReport } from '../../../protocol/terms/durability-report.ts';
+import { wantedDurability } from '../../../protocol/terms/origin.ts';
+import { serverReport } from '../../../protocol/terms/server-report.ts';
+import { serviceReport } from '../../../protocol/terms/service-report.ts';
+import type { RoleInput } from '../../../protocol/terms/types.ts';
 import { publishDelay } from '../../common/replication/delay.ts';
 import type { OwnServer } from '../../common/replication/in-sync.ts';
 import { isMuted, publishInSync } from '../../common/replication/in-sync.ts';

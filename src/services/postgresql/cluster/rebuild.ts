@@ -1,11 +1,11 @@
 /** `agent rebuild` for a member: whether it is safe, what it gives up, and its steps (docs/postgresql/operations.md). Pure. */
 
-import { isReader } from '../../../cluster/readers.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { RebuildDecision, RebuildPlan, RebuildView } from '../../../model/rebuild.ts';
 import type { Objection } from '../../../model/switchover.ts';
 import type { DesiredStage, Want } from '../../../model/want.ts';
+import { isReader } from '../../../protocol/record/readers.ts';
 import { sideStage } from '../../common/desired-stage.ts';
 import { objectionsFrom } from '../../common/replication/rebuild-objections.ts';
 import type { RebuildScope } from '../../common/replication/rebuild-scope.ts';

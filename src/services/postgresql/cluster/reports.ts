@@ -1,17 +1,17 @@
 /** Reads what the other members publish, and this member's own identity and notes. Pure. */
 
 import * as z from 'zod';
-import { isReader } from '../../../cluster/readers.ts';
-import { activeEpoch } from '../../../cluster/record/epochs.ts';
-import { addressOf } from '../../../cluster/voters/listed.ts';
 import type { BaseFacts } from '../../../engine/profile/profile.ts';
-import type { WitnessNote } from '../../../failover/lossless/testimony.ts';
-import { serverReport } from '../../../failover/role/server-report.ts';
 import { field } from '../../../model/fields.ts';
 import { peerStatus } from '../../../model/peer.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { declareReport } from '../../../model/report.ts';
 import type { Voter } from '../../../model/roles.ts';
+import type { WitnessNote } from '../../../protocol/durability/testimony.ts';
+import { activeEpoch } from '../../../protocol/record/epochs.ts';
+import { isReader } from '../../../protocol/record/readers.ts';
+import { addressOf } from '../../../protocol/record/voters/listed.ts';
+import { serverReport } from '../../../protocol/terms/server-report.ts';
 import type { ServerView } from '../../common/replication/driver.ts';
 import { currentNote, witnessNote } from '../../common/replication/notes.ts';
 import { isSeenClosed } from '../../common/replication/record-stage.ts';

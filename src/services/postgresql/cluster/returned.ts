@@ -1,10 +1,10 @@
 /** What a former primary has beyond its successor: it notes that for the verdict, and saves the WAL before a rewind. Pure. */
 
-import { successionOf } from '../../../cluster/record/handovers.ts';
 import type { BaseFacts } from '../../../engine/profile/profile.ts';
 import { segmentName } from '../../../lib/postgresql-wal.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Want } from '../../../model/want.ts';
+import { successionOf } from '../../../protocol/record/handovers.ts';
 import { isUnattached } from '../../common/replication/notes.ts';
 import { awaitsReturn, returnedNote } from '../../common/replication/returned.ts';
 import { note } from '../../common/replication/steps.ts';

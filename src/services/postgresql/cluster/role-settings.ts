@@ -1,10 +1,10 @@
 /** The settings that make a server a primary, a replica or a draining standby. A reload applies them. Pure. */
 
-import { activeEpoch } from '../../../cluster/record/epochs.ts';
-import { voterIds } from '../../../cluster/voters/listed.ts';
 import { isNoted } from '../../../model/note.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { DoWant } from '../../../model/want.ts';
+import { activeEpoch } from '../../../protocol/record/epochs.ts';
+import { voterIds } from '../../../protocol/record/voters/listed.ts';
 import { shareOf } from '../../common/desired-files.ts';
 import { mib } from '../../common/options.ts';
 import { limitSecondsOf } from '../../common/replication/backlog-option.ts';

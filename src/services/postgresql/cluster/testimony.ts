@@ -3,10 +3,10 @@
  * WAL that is on its disk, so it stays a witness for as long as it keeps its data. Pure.
  */
 
-import type { DurabilityReport } from '../../../failover/lossless/report.ts';
-import type { WitnessNote } from '../../../failover/lossless/testimony.ts';
-import { isCurrent } from '../../../failover/lossless/testimony.ts';
 import type { ClaimEntry } from '../../../model/roles.ts';
+import type { WitnessNote } from '../../../protocol/durability/testimony.ts';
+import { isCurrent } from '../../../protocol/durability/testimony.ts';
+import type { DurabilityReport } from '../../../protocol/terms/durability-report.ts';
 import { isSameTimeline, positions, sharedWith, spansOf, tipOf } from './position.ts';
 export interface Standby {
   /** The identity of its data. */

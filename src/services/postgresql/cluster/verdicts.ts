@@ -1,12 +1,12 @@
 /** The checks of a member's role, and its answer to load balancers. Pure. */
 
-import { activeEpoch } from '../../../cluster/record/epochs.ts';
 import type { BaseFacts } from '../../../engine/profile/profile.ts';
 import { windowAt } from '../../../model/maintenance.ts';
 import type { Reading } from '../../../model/reading.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Serving } from '../../../model/verdict.ts';
 import { maxLagSeconds } from '../../../model/verdict.ts';
+import { activeEpoch } from '../../../protocol/record/epochs.ts';
 import type { CheckVerdict } from '../../common/check-verdict.ts';
 import { defineCheck } from '../../common/check-verdict.ts';
 import { delayOf } from '../../common/replication/delay.ts';

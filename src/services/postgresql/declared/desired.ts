@@ -1,9 +1,9 @@
 /** The stages that change the declared databases and users. Pure. */
 
-import { serverReport } from '../../../failover/role/server-report.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { Text } from '../../../model/secret.ts';
 import type { DesiredStage, Want } from '../../../model/want.ts';
+import { serverReport } from '../../../protocol/terms/server-report.ts';
 import { differenceStages } from '../../common/declared/stages.ts';
 import { uniqueOf } from '../desired-data.ts';
 import type { Input } from '../options.ts';

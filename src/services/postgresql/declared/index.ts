@@ -1,11 +1,12 @@
 /** Adds `databases` and `users` to the profile of a cluster. Without these options it reads and publishes nothing more. */
-import { serviceReport } from '../../../cluster/reports/service.ts';
+
 import type { BaseFacts, Profile, ServicePorts } from '../../../engine/profile/profile.ts';
-import { isMoving } from '../../../failover/election/outage.ts';
-import { serverReport } from '../../../failover/role/server-report.ts';
 import type { CallContext } from '../../../model/call.ts';
 import { lastKnown, type Reading } from '../../../model/reading.ts';
 import type { Published } from '../../../model/report.ts';
+import { isMoving } from '../../../protocol/succession/election/outage.ts';
+import { serverReport } from '../../../protocol/terms/server-report.ts';
+import { serviceReport } from '../../../protocol/terms/service-report.ts';
 import { timed } from '../../common/check-verdict.ts';
 import { declaredReport } from '../../common/declared/agreement.ts';
 import { missingKeyStages } from '../../common/declared/stages.ts';

@@ -1,5 +1,5 @@
 /** The premises of a PostgreSQL cluster (docs/premises.md). */
-import { knownVoters } from '../../../cluster/voters/listed.ts';
+import { knownVoters } from '../../../protocol/record/voters/listed.ts';
 import type { PremiseWatch } from '../../common/premises/index.ts';
 import { hasFoundCancels } from '../cluster/cancelled-commits.ts';
 import { serverOf } from '../cluster/reports.ts';

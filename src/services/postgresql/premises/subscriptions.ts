@@ -1,10 +1,10 @@
 /** Stage `<service>/subscriptions`: the primary makes each subscription's commits wait for a replica. Pure. */
 
-import { premisesReport } from '../../../failover/premises/report.ts';
-import { serverReport } from '../../../failover/role/server-report.ts';
 import { someNames } from '../../../lib/some-names.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { DesiredStage } from '../../../model/want.ts';
+import { premisesReport } from '../../../protocol/terms/premises-report.ts';
+import { serverReport } from '../../../protocol/terms/server-report.ts';
 import { stagesFor } from '../../common/desired-stage.ts';
 import type { Input } from '../options.ts';
 import { superuserSql } from '../steps.ts';

@@ -3,12 +3,12 @@
  * once the consumer has passed the oldest position that a slot of the standby keeps, and a consumer that is away never does. Pure.
  */
 
-import { isMoving } from '../../../failover/election/outage.ts';
-import { isCurrentCopy, slotDetailsReport } from '../../../failover/switchover/slots.ts';
 import { parseLsn } from '../../../lib/postgresql-wal.ts';
 import { peerStatus } from '../../../model/peer.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { DoWant } from '../../../model/want.ts';
+import { isCurrentCopy, slotDetailsReport } from '../../../operations/switchover/slots.ts';
+import { isMoving } from '../../../protocol/succession/election/outage.ts';
 import { note } from '../../common/replication/steps.ts';
 import { inquiriesIn } from '../../common/replication/switchover.ts';
 import { earlier, showLsn, tipOf } from '../cluster/position.ts';

@@ -1,15 +1,15 @@
 /** What members tell each other about failover slots, and who takes part in carrying them. Pure. */
 
 import * as z from 'zod';
-import { voterIds } from '../../../cluster/voters/listed.ts';
 import type { BaseFacts } from '../../../engine/profile/profile.ts';
-import { serverReport } from '../../../failover/role/server-report.ts';
-import { type SlotDetails, slotDetailsReport } from '../../../failover/switchover/slots.ts';
 import { parseLsn } from '../../../lib/postgresql-wal.ts';
 import { field } from '../../../model/fields.ts';
 import { peerStatus } from '../../../model/peer.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { declareReport, type Published } from '../../../model/report.ts';
+import { type SlotDetails, slotDetailsReport } from '../../../operations/switchover/slots.ts';
+import { voterIds } from '../../../protocol/record/voters/listed.ts';
+import { serverReport } from '../../../protocol/terms/server-report.ts';
 import { standbyName } from '../cluster/connection.ts';
 import type { ServerState } from '../cluster/observed.ts';
 import { holderReport, isHolder, memberOf } from '../cluster/reports.ts';

@@ -1,6 +1,6 @@
 /** The settings by which replicas copy failover slots, and a primary holds changes back until no failover can take them back. Pure. */
 
-import { activeEpoch } from '../../../cluster/record/epochs.ts';
+import { activeEpoch } from '../../../protocol/record/epochs.ts';
 import { mutedVoters } from '../../common/replication/in-sync.ts';
 import { standbyName } from '../cluster/connection.ts';
 import { serverOf } from '../cluster/reports.ts';

@@ -1,8 +1,8 @@
 /** Adds moves by logical replication to the profile of a cluster, as the standby or as the source. */
 
 import type { Profile } from '../../../engine/profile/profile.ts';
-import { serverReport } from '../../../failover/role/server-report.ts';
 import { sourceKey } from '../../../model/source.ts';
+import { serverReport } from '../../../protocol/terms/server-report.ts';
 import { timed } from '../../common/check-verdict.ts';
 import { unitPathOf } from '../../common/desired-timer.ts';
 import { earlierIn, within } from '../../common/observe.ts';

@@ -1,7 +1,7 @@
 /** The role of a physical standby's primary: it stays in recovery, and follows the source (the standby rule in docs/internals/protocol.md). Pure. */
 
-import type { RoleDecision } from '../../../failover/role/types.ts';
 import type { Want } from '../../../model/want.ts';
+import type { RoleDecision } from '../../../protocol/terms/types.ts';
 import { noteActivation, withLease } from '../../common/replication/activation.ts';
 import type { ReplicationDriver } from '../../common/replication/driver.ts';
 import { resigningNote } from '../../common/replication/notes.ts';

@@ -1,10 +1,10 @@
 /** Stage `<service>/source` of a physical standby: every server of the source keeps WAL for it, because it may follow any. Pure. */
 
-import { activeEpoch } from '../../../cluster/record/epochs.ts';
-import { isMoving } from '../../../failover/election/outage.ts';
 import { parseLsn } from '../../../lib/postgresql-wal.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { DesiredStage, Want } from '../../../model/want.ts';
+import { activeEpoch } from '../../../protocol/record/epochs.ts';
+import { isMoving } from '../../../protocol/succession/election/outage.ts';
 import { stagesFor } from '../../common/desired-stage.ts';
 import { evenPaused, waitFor } from '../../common/wants.ts';
 import type { SourceServer } from '../cluster/observed.ts';

@@ -1,13 +1,13 @@
 /** Asks the servers of a physical standby's source, as its receiver would, and reads the order of `agent cutover`. */
 
-import { activeEpoch } from '../../../cluster/record/epochs.ts';
 import type { ServicePorts } from '../../../engine/profile/ports.ts';
 import type { BaseFacts } from '../../../engine/profile/profile.ts';
-import { isMoving } from '../../../failover/election/outage.ts';
 import { withDeadline } from '../../../lib/deadline.ts';
 import { messageOf } from '../../../lib/message.ts';
 import { parseLsn } from '../../../lib/postgresql-wal.ts';
 import { lastKnown } from '../../../model/reading.ts';
+import { activeEpoch } from '../../../protocol/record/epochs.ts';
+import { isMoving } from '../../../protocol/succession/election/outage.ts';
 import { markerReader } from '../../common/marker-file.ts';
 import type { CutoverOrder, MemberSeen, Outside, Survey } from '../cluster/observed.ts';
 import { leadSetting, memberPlacesOf, readerSetting } from '../cluster/places.ts';

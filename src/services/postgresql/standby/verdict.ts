@@ -1,10 +1,10 @@
 /** What the primary of a physical standby reports about its source: to its peers, and as the check `source`. Pure. */
 
-import { serverReport } from '../../../failover/role/server-report.ts';
 import { parseLsn } from '../../../lib/postgresql-wal.ts';
 import { docPage } from '../../../model/remedies.ts';
 import type { Published } from '../../../model/report.ts';
 import type { SourceStatus } from '../../../model/source.ts';
+import { serverReport } from '../../../protocol/terms/server-report.ts';
 import type { CheckVerdict } from '../../common/check-verdict.ts';
 import { sourceCheck, sourceLagVerdict } from '../../common/source-verdict.ts';
 import type { ServerState } from '../cluster/observed.ts';

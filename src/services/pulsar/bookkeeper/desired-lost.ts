@@ -4,13 +4,14 @@
  * bookie's data. Once the group is complete without that bookie, another host makes the remaining copies and removes the
  * cookie. Pure.
  */
-import { countedMembers } from '../../../cluster/members/digest.ts';
+
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { peerStatus } from '../../../model/peer.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { hasService } from '../../../model/report.ts';
 import type { DesiredStage } from '../../../model/want.ts';
+import { countedMembers } from '../../../protocol/record/digest.ts';
 import { sideStage } from '../../common/desired-stage.ts';
 import { waitFor } from '../../common/desired-steps.ts';
 import { bookieReport } from '../reports.ts';

@@ -3,12 +3,12 @@
  * any bookie's agent can turn it off, and any other can turn it on again. Also ends the hold of a restart. Pure.
  */
 
-import { clusterPause } from '../../../cluster/pause.ts';
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { rootNote } from '../../../model/root-replacement.ts';
 import type { DesiredStage, DoWant } from '../../../model/want.ts';
+import { clusterPause } from '../../../protocol/record/pause.ts';
 import { sideStage } from '../../common/desired-stage.ts';
 import { pauseWants, type Switch } from '../../common/pause-wants.ts';
 import { evenPaused } from '../../common/wants.ts';

@@ -1,12 +1,12 @@
 /** Which instance has each bookie's data, by the role record, and whether that data is gone with its host. Pure. */
 import { decideOnce } from '../../../cluster/once.ts';
-import { encode } from '../../../cluster/record/entries.ts';
 import type { BaseFacts, ProfileInput } from '../../../engine/profile/profile.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { Identity } from '../../../model/membership.ts';
 import { peerStatus } from '../../../model/peer.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Want } from '../../../model/want.ts';
+import { encode } from '../../../protocol/record/entries.ts';
 import { create } from '../../common/desired-steps.ts';
 import { bookieReport } from '../reports.ts';
 import { isRegistered, type Registry } from './registry.ts';

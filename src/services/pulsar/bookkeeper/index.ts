@@ -1,7 +1,8 @@
 /** Profile `bookkeeper`: one bookie, whose identity goes with its data. */
-import { serviceReport } from '../../../cluster/reports/service.ts';
+
 import type { Profile } from '../../../engine/profile/profile.ts';
 import { known, lastKnown, unknown } from '../../../model/reading.ts';
+import { serviceReport } from '../../../protocol/terms/service-report.ts';
 import { crashesOf } from '../../common/verdict-start.ts';
 import { bookieReport } from '../reports.ts';
 import { asZookeeperClient } from '../zookeeper/clients.ts';

@@ -1,10 +1,10 @@
 /** Says whether a cluster with `racks: zone` is spread so that it can lose a zone. Pure. */
 
-import { quorumOf } from '../../../cluster/members/digest.ts';
 import type { AgentConfig } from '../../../model/config.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { Member } from '../../../model/membership.ts';
 import { lastKnown } from '../../../model/reading.ts';
+import { quorumOf } from '../../../protocol/record/digest.ts';
 import type { CheckVerdict } from '../../common/check-verdict.ts';
 import { definePulsarCheck } from '../define-check.ts';
 import { serversOf } from '../zookeeper/servers.ts';

@@ -1,12 +1,12 @@
 /** The check `expiry`. The agent of one broker has the idle topics of all loaded, beside its cycles. */
 
-import { clusterPause } from '../../../cluster/pause.ts';
 import type { BaseFacts, ProfileInput } from '../../../engine/profile/profile.ts';
 import type { Lines } from '../../../host/tcp/port.ts';
 import { messageOf } from '../../../lib/message.ts';
 import { Refreshed } from '../../../lib/refreshed.ts';
 import { counted } from '../../../lib/style.ts';
 import { pauseInForce } from '../../../model/state.ts';
+import { clusterPause } from '../../../protocol/record/pause.ts';
 import type { CheckVerdict } from '../../common/check-verdict.ts';
 import { definePulsarCheck } from '../define-check.ts';
 import { factsIn } from '../origin/given.ts';

@@ -1,7 +1,7 @@
 /** Profile `broker`: one broker of a Pulsar cluster. */
 
-import { serviceReport } from '../../../cluster/reports/service.ts';
 import type { Profile } from '../../../engine/profile/profile.ts';
+import { serviceReport } from '../../../protocol/terms/service-report.ts';
 import { crashesOf } from '../../common/verdict-start.ts';
 import { asZookeeperClient } from '../zookeeper/clients.ts';
 import { publishPremises } from './announcing.ts';

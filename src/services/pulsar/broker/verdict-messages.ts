@@ -1,9 +1,9 @@
 /** Checks that the cluster's clients can find a broker that accepts and delivers their messages. Pure. */
 
-import { serviceReport } from '../../../cluster/reports/service.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { hasService, isUnobserved } from '../../../model/report.ts';
+import { serviceReport } from '../../../protocol/terms/service-report.ts';
 import type { Canary } from '../../common/canary.ts';
 import type { CheckVerdict } from '../../common/check-verdict.ts';
 import { definePulsarCheck } from '../define-check.ts';

@@ -3,7 +3,6 @@
  * services before it run it on every host. From there on it is a change of settings like any other. Pure.
  */
 
-import { serviceReport } from '../../../cluster/reports/service.ts';
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import { isFields } from '../../../lib/json.ts';
 import type { Facts } from '../../../model/facts.ts';
@@ -12,6 +11,7 @@ import type { JsonObject } from '../../../model/json.ts';
 import type { Published } from '../../../model/report.ts';
 import { hasService } from '../../../model/report.ts';
 import type { DesiredStage, Want } from '../../../model/want.ts';
+import { serviceReport } from '../../../protocol/terms/service-report.ts';
 import { sideStage } from '../../common/desired-stage.ts';
 import { refuse } from '../../common/wants.ts';
 import { releaseReport } from '../reports.ts';

@@ -1,10 +1,8 @@
 /** Decides what an existing cluster changes over to, and when (docs/internals/pulsar.md). Pure. */
 
 import { outdatedPeers } from '../../../cluster/members/upgraded.ts';
-import { clusterPause } from '../../../cluster/pause.ts';
 import { ledgersReport } from '../../../cluster/reports/ledgers.ts';
 import { brokerPremisesReport, type Premise } from '../../../cluster/reports/pulsar-premises.ts';
-import { serviceReport } from '../../../cluster/reports/service.ts';
 import type { BaseFacts } from '../../../engine/profile/profile.ts';
 import { showMoment } from '../../../lib/moment.ts';
 import type { AgentConfig } from '../../../model/config.ts';
@@ -13,6 +11,8 @@ import type { PeerAnswer } from '../../../model/peer.ts';
 import { hasService } from '../../../model/report.ts';
 import type { PulsarOrigin } from '../../../model/roles.ts';
 import { pauseInForce } from '../../../model/state.ts';
+import { clusterPause } from '../../../protocol/record/pause.ts';
+import { serviceReport } from '../../../protocol/terms/service-report.ts';
 import { ensembleMembers, neededBookies } from '../bookkeeper/verdict-zones.ts';
 import { partiesOf } from '../security/parties.ts';
 import { acceptsOn } from '../security/posture.ts';

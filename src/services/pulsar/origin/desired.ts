@@ -1,7 +1,6 @@
 /** Records a cluster's origin and the parts of its change-over, and holds the restarts of those during a pause. Pure. */
 
 import { areAllUpgraded } from '../../../cluster/members/upgraded.ts';
-import { encode } from '../../../cluster/record/entries.ts';
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { isNoted } from '../../../model/note.ts';
@@ -9,6 +8,7 @@ import { lastKnown, type Reading } from '../../../model/reading.ts';
 import type { PulsarOrigin } from '../../../model/roles.ts';
 import type { UnitState } from '../../../model/units.ts';
 import type { DesiredStage, Want } from '../../../model/want.ts';
+import { encode } from '../../../protocol/record/entries.ts';
 import { noteStage, sideStage } from '../../common/desired-stage.ts';
 import { create, note, waitFor } from '../../common/desired-steps.ts';
 import { evenPaused } from '../../common/wants.ts';

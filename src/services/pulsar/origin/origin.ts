@@ -1,12 +1,12 @@
 /** How a Pulsar cluster formed, what it has changed over to since, and the places in which that is kept. Pure. */
 
-import { pulsarOrigin } from '../../../cluster/record/shapes.ts';
 import { parseJson } from '../../../lib/json.ts';
 import { field } from '../../../model/fields.ts';
 import { formedNow, pulsarFactsOf } from '../../../model/formed.ts';
 import { declareNote } from '../../../model/note.ts';
 import { declareReport } from '../../../model/report.ts';
 import type { OnceEntry, PulsarOrigin, RoleRecord } from '../../../model/roles.ts';
+import { pulsarOrigin } from '../../../protocol/record/shapes.ts';
 import type { Znodes } from '../zookeeper/znodes.ts';
 
 /** Of a cluster whose servers have run without an origin. */

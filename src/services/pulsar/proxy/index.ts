@@ -1,6 +1,7 @@
 /** Profile `pulsar-proxy`: one address for clients that cannot reach the brokers. */
-import { serviceReport } from '../../../cluster/reports/service.ts';
+
 import type { Profile } from '../../../engine/profile/profile.ts';
+import { serviceReport } from '../../../protocol/terms/service-report.ts';
 import { portsOf } from '../broker/options.ts';
 import { proxyReport } from '../reports.ts';
 import { asZookeeperClient } from '../zookeeper/clients.ts';

@@ -1,9 +1,10 @@
 /** The Pulsar services on all hosts of the cluster, with the postures that their agents publish. Pure. */
-import { serviceReport } from '../../../cluster/reports/service.ts';
+
 import type { AgentConfig } from '../../../model/config.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { ServiceReports } from '../../../model/report.ts';
 import { isUnobserved } from '../../../model/report.ts';
+import { serviceReport } from '../../../protocol/terms/service-report.ts';
 import type { ServiceLinks } from './goal.ts';
 import { defaultLinks, sharedLinksOf } from './goal.ts';
 import { securityReport } from './observed.ts';

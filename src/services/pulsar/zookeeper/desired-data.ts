@@ -2,7 +2,7 @@
  * Decides who owns the data volume, which slot (server id) it has, and whether the server may start with empty data. Nothing
  * is ever deleted.
  */
-import { encode } from '../../../cluster/record/entries.ts';
+
 import { assignedBy } from '../../../cluster/slots/assigned.ts';
 import { nameOfSlot } from '../../../cluster/slots/claim.ts';
 import { decideSlot } from '../../../cluster/slots/decide.ts';
@@ -11,6 +11,7 @@ import type { Facts } from '../../../model/facts.ts';
 import type { Identity } from '../../../model/membership.ts';
 import type { SlotEntry, VotersEntry } from '../../../model/roles.ts';
 import type { Want } from '../../../model/want.ts';
+import { encode } from '../../../protocol/record/entries.ts';
 import { create, refuse, waitFor, write } from '../../common/desired-steps.ts';
 import { type Volumes, volumeOwnership, writeMarkers } from '../../common/desired-volumes.ts';
 import type { Marker } from '../../common/marker.ts';

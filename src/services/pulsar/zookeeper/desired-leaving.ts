@@ -6,11 +6,11 @@
 
 import { leavingBecause } from '../../../cluster/lifecycle/leaving.ts';
 import { decideOnce } from '../../../cluster/once.ts';
-import { encode } from '../../../cluster/record/entries.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { Identity } from '../../../model/membership.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { DesiredStage, Want } from '../../../model/want.ts';
+import { encode } from '../../../protocol/record/entries.ts';
 import { sideStage } from '../../common/desired-stage.ts';
 import { create } from '../../common/desired-steps.ts';
 import { idleWait } from '../waits.ts';

@@ -2,12 +2,13 @@
  * Repairs a server that cannot load its data: moves all its snapshots and logs aside, so that the leader fills it again. With
  * only the torn file gone, it would vote with less than it has acknowledged. Without any, it has no vote until it is filled. Pure.
  */
-import { quorumOf } from '../../../cluster/members/digest.ts';
+
 import { shellWord } from '../../../lib/shell.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { growDisk } from '../../../model/remedies.ts';
 import type { Want } from '../../../model/want.ts';
+import { quorumOf } from '../../../protocol/record/digest.ts';
 import { refuse, waitFor, write } from '../../common/desired-steps.ts';
 import { absentIn, stopped, syncedIn } from './desired-unit.ts';
 import type { Ensemble } from './members.ts';

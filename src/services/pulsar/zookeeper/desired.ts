@@ -3,9 +3,6 @@
  * Pure.
  */
 
-import { countedMembers, nameOf, nameOfVoter } from '../../../cluster/members/digest.ts';
-import { foreignVoters } from '../../../cluster/voters/listed.ts';
-import { decideVoters, type PickVoters } from '../../../cluster/voters/voters.ts';
 import type { ProfileInput } from '../../../engine/profile/profile.ts';
 import type { Facts } from '../../../model/facts.ts';
 import type { Identity, Member } from '../../../model/membership.ts';
@@ -14,6 +11,9 @@ import { isReplicated } from '../../../model/replicated.ts';
 import type { VotersEntry } from '../../../model/roles.ts';
 import type { SampleHost } from '../../../model/sample-host.ts';
 import type { DesiredStage, FileWant, RefuseWant, Want } from '../../../model/want.ts';
+import { countedMembers, nameOf, nameOfVoter } from '../../../protocol/record/digest.ts';
+import { foreignVoters } from '../../../protocol/record/voters/listed.ts';
+import { decideVoters, type PickVoters } from '../../../protocol/record/voters/voters.ts';
 import { groundwork } from '../../common/desired-ground.ts';
 import { type Hang, hangOf, hungStages, restartWhenHung } from '../../common/desired-hung.ts';
 import { create, refuse, waitFor } from '../../common/desired-steps.ts';

@@ -1,7 +1,7 @@
 /** Profile `zookeeper`: one server of an ensemble. Its slot (server id) stays with its data. */
 
-import { serviceReport } from '../../../cluster/reports/service.ts';
 import type { Profile } from '../../../engine/profile/profile.ts';
+import { serviceReport } from '../../../protocol/terms/service-report.ts';
 import { crashesOf } from '../../common/verdict-start.ts';
 import { check, cluster } from './check.ts';
 import { desired, render } from './desired.ts';

@@ -1,9 +1,9 @@
 /** Observes ZooKeeper on behalf of another service: which servers are serving, and the content of the wanted znodes. */
 
-import { quorumOf } from '../../../cluster/members/digest.ts';
 import type { Lines } from '../../../host/tcp/port.ts';
 import { capped } from '../../../lib/deadline.ts';
 import type { CallContext } from '../../../model/call.ts';
+import { quorumOf } from '../../../protocol/record/digest.ts';
 import { type CommandReply, commandRequest, readSrvr, type Srvr } from './four-letter-commands.ts';
 import { nameOfServer, type Server } from './servers.ts';
 import { askZnodes, readZnodes, type ZnodePaths, type Znodes } from './znodes.ts';

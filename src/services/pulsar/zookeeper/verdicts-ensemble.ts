@@ -1,6 +1,6 @@
 /** Checks the ensemble using the reports of its members' agents, which were each made at a different time. Pure. */
 
-import { quorumOf } from '../../../cluster/members/digest.ts';
+import { quorumOf } from '../../../protocol/record/digest.ts';
 import type { CheckVerdict } from '../../common/check-verdict.ts';
 import { definePulsarCheck } from '../define-check.ts';
 import { type Ensemble, type EnsembleMember, nameOfHolder } from './members.ts';

@@ -1,9 +1,9 @@
 /** A Pulsar cluster, or a part of one: its quorum, its bookies, its brokers, and what one more loss would do. Pure. */
 
-import { quorumOf } from '../../../cluster/members/digest.ts';
 import { defaultCopies } from '../../../cluster/reports/ledgers.ts';
 import { isCheck, type PulsarCheck } from '../../../cluster/reports/pulsar-checks.ts';
 import { isFreshStatus } from '../../../model/report.ts';
+import { quorumOf } from '../../../protocol/record/digest.ts';
 import type { ClusterEvaluation, Host, OverviewInput, ZoneRisk } from '../input.ts';
 import { arePlaced, crowded } from '../zones.ts';
 import { copiesIn, openLedgersIn, riskToCopies, unreadableText } from './copies.ts';

@@ -1,9 +1,9 @@
 /** The servers of a Pulsar cluster, each as its agent reports it. Pure. */
 import { isCheck } from '../../../cluster/reports/pulsar-checks.ts';
-import { serviceReport } from '../../../cluster/reports/service.ts';
 import { zookeeperReport } from '../../../cluster/reports/zookeeper.ts';
 import type { FailingCheck } from '../../../model/peer.ts';
 import type { ReportOf } from '../../../model/report.ts';
+import { serviceReport } from '../../../protocol/terms/service-report.ts';
 import type { Host, OverviewInput } from '../input.ts';
 
 /** Each depends on those before it. */

@@ -7,7 +7,7 @@ import { type NextVersion, nextBuild, upgradeHost } from '../../../../lab/cluste
 import { topEpoch } from '../../../../lab/cluster/record.ts';
 import { cluster } from '../../../../lab/cluster/shared.ts';
 import { primaryHostOf } from '../../../../lab/cluster/standing.ts';
-import type { DrillReport } from '../../../../src/failover/drill/report.ts';
+import type { DrillReport } from '../../../../src/operations/drill/report.ts';
 
 // Built before any load runs.
 beforeAll(async () => {

@@ -1,8 +1,8 @@
 /** Fencing a real primary that a client's lock keeps writable, the same for every dialect. */
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { readSourceServer } from '../../../../src/backup/mysql/servers/source.ts';
-import { fenceServer } from '../../../../src/failover/guard/fence.ts';
-import { Prober } from '../../../../src/failover/guard/write-probe.ts';
+import { fenceServer } from '../../../../src/guard/fence/server.ts';
+import { Prober } from '../../../../src/guard/write-probe.ts';
 import { systemClock } from '../../../../src/host/clock/system.ts';
 import { processlist } from '../../../../src/model/processlist.ts';
 import type { Text } from '../../../../src/model/secret.ts';

@@ -5,8 +5,8 @@
 import { readdirSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { decodeRecord } from '../../../../src/cluster/record/entries.ts';
 import type { SeenRecovery } from '../../../../src/model/arbiter.ts';
+import { decodeRecord } from '../../../../src/protocol/record/entries.ts';
 import { bundle } from '../../../support/builders/mysql.ts';
 import { column, first, isReadOnly, until } from '../../../support/mysql/ask.ts';
 import type { LabHost } from '../../../support/mysql/host.ts';

@@ -1,8 +1,8 @@
 /** Fencing and probing a real primary whose commits wait for replicas, as its clients see it. The same for every dialect. */
 
 import { describe, expect, it } from 'vitest';
-import { fenceServer } from '../../../../src/failover/guard/fence.ts';
-import { Prober } from '../../../../src/failover/guard/write-probe.ts';
+import { fenceServer } from '../../../../src/guard/fence/server.ts';
+import { Prober } from '../../../../src/guard/write-probe.ts';
 import { disconnecting } from '../../../../src/services/mysql/dialect/fencing.ts';
 import { reconnect, startWaiting } from '../../../../src/services/mysql/dialect/semi-sync.ts';
 import { optionsSchema } from '../../../../src/services/mysql/options.ts';

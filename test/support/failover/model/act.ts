@@ -1,9 +1,9 @@
 /** What a decision does to the world of the model. */
 
-import { leaseEnd } from '../../../../src/failover/lease/terms.ts';
-import { decideAcknowledgement } from '../../../../src/failover/role/acknowledge.ts';
-import type { RoleDecision, RoleInput } from '../../../../src/failover/role/types.ts';
 import { defaultTerms } from '../../../../src/model/lease.ts';
+import { leaseEnd } from '../../../../src/protocol/lease/terms.ts';
+import { decideAcknowledgement } from '../../../../src/protocol/succession/acknowledge.ts';
+import type { RoleDecision, RoleInput } from '../../../../src/protocol/terms/types.ts';
 import { withBallot } from './election.ts';
 import { startClosing } from './guard.ts';
 import { type Host, monoOf, setOpen } from './host.ts';

@@ -1,6 +1,7 @@
 /** The rules of docs/internals/protocol.md, each broken once: by what an agent is shown, or by what is done with its decision. */
-import type { RoleDecision, RoleInput } from '../../../../src/failover/role/types.ts';
+
 import { known } from '../../../../src/model/reading.ts';
+import type { RoleDecision, RoleInput } from '../../../../src/protocol/terms/types.ts';
 import { houseRules, type Rules } from './world.ts';
 
 const shown = (change: (input: RoleInput) => RoleInput): Rules => ({

@@ -1,9 +1,10 @@
 /** An agent's other loop: the cycle plans to restart a replica's server, and gets to it much later (src/engine/roles/consent.ts). */
-import { highestClaim } from '../../../../src/cluster/record/epochs.ts';
+
 import { isSameStanding } from '../../../../src/engine/roles/consent.ts';
-import type { RoleInput } from '../../../../src/failover/role/types.ts';
 import type { Facts } from '../../../../src/model/facts.ts';
 import { lastKnown } from '../../../../src/model/reading.ts';
+import { highestClaim } from '../../../../src/protocol/record/epochs.ts';
+import type { RoleInput } from '../../../../src/protocol/terms/types.ts';
 import { withElection } from './election.ts';
 import type { Host } from './host.ts';
 import { lookOf } from './look.ts';

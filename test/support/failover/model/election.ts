@@ -1,11 +1,11 @@
 /** An agent's part in the election, in the model: as src/services/mysql/replication/election.ts and src/engine/facts/collect.ts. */
 
-import { highestClaim } from '../../../../src/cluster/record/epochs.ts';
-import { ballotOf, trackElection } from '../../../../src/failover/election/outage.ts';
-import type { RoleInput } from '../../../../src/failover/role/types.ts';
 import type { JsonObject } from '../../../../src/model/json.ts';
 import type { PeerStatus } from '../../../../src/model/peer.ts';
 import { lastKnown } from '../../../../src/model/reading.ts';
+import { highestClaim } from '../../../../src/protocol/record/epochs.ts';
+import { ballotOf, trackElection } from '../../../../src/protocol/succession/election/outage.ts';
+import type { RoleInput } from '../../../../src/protocol/terms/types.ts';
 import { addressOf, serverOf } from '../../builders/mysql.ts';
 import type { Host } from './host.ts';
 import type { World } from './world.ts';

@@ -3,14 +3,14 @@
  * docs/internals/protocol.md).
  */
 
-import { highestClaim } from '../../../../src/cluster/record/epochs.ts';
-import { newestVoters } from '../../../../src/cluster/voters/listed.ts';
-import { renewalFromVoters } from '../../../../src/failover/lease/decide.ts';
-import { leaseEnd } from '../../../../src/failover/lease/terms.ts';
-import { takeoverGraceMs } from '../../../../src/failover/role/types.ts';
-import { provedByVoters } from '../../../../src/failover/role/voters.ts';
 import { defaultTerms } from '../../../../src/model/lease.ts';
 import { lastKnown } from '../../../../src/model/reading.ts';
+import { renewalFromVoters } from '../../../../src/protocol/lease/decide.ts';
+import { leaseEnd } from '../../../../src/protocol/lease/terms.ts';
+import { highestClaim } from '../../../../src/protocol/record/epochs.ts';
+import { newestVoters } from '../../../../src/protocol/record/voters/listed.ts';
+import { takeoverGraceMs } from '../../../../src/protocol/terms/types.ts';
+import { provedByVoters } from '../../../../src/protocol/terms/voters.ts';
 import { type Host, isServing, monoOf, setOpen, trueOf } from './host.ts';
 import { askForLease, lookOf, peersOf } from './look.ts';
 import { keptTerms } from './versions.ts';

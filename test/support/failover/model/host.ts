@@ -1,8 +1,5 @@
 /** One host of the model: its clock, its database server, its agent, and what each of them keeps. */
-import type { Tracked } from '../../../../src/failover/election/outage.ts';
-import type { Claimed } from '../../../../src/failover/lease/claimed.ts';
-import { RenewalsGranted } from '../../../../src/failover/lease/renewals-granted.ts';
-import type { ActivationNote, RoleInput } from '../../../../src/failover/role/types.ts';
+
 import type { SwitchoverOrder } from '../../../../src/model/election.ts';
 import type { Facts } from '../../../../src/model/facts.ts';
 import type { MemberList } from '../../../../src/model/membership.ts';
@@ -10,6 +7,10 @@ import type { PeerStatus } from '../../../../src/model/peer.ts';
 import type { PromotionOrder } from '../../../../src/model/promotion.ts';
 import type { Known } from '../../../../src/model/reading.ts';
 import type { RoleRecord } from '../../../../src/model/roles.ts';
+import type { Claimed } from '../../../../src/protocol/lease/claimed.ts';
+import { RenewalsGranted } from '../../../../src/protocol/lease/renewals-granted.ts';
+import type { Tracked } from '../../../../src/protocol/succession/election/outage.ts';
+import type { ActivationNote, RoleInput } from '../../../../src/protocol/terms/types.ts';
 import { peerStatus, serverOf } from '../../builders/mysql.ts';
 import type { Heard } from './news.ts';
 

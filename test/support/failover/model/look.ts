@@ -1,16 +1,16 @@
 /** What an agent of the model sees in one pass, and what it tells the others. */
 
-import { digest } from '../../../../src/cluster/members/digest.ts';
-import { highestClaim } from '../../../../src/cluster/record/epochs.ts';
-import { newestVoters } from '../../../../src/cluster/voters/listed.ts';
-import { trackClaimed, trackFirstClaim } from '../../../../src/failover/lease/claimed.ts';
-import { serverReport } from '../../../../src/failover/role/server-report.ts';
-import type { RoleInput } from '../../../../src/failover/role/types.ts';
 import type { MemberList } from '../../../../src/model/membership.ts';
 import type { PeerAnswer, PeerStatus } from '../../../../src/model/peer.ts';
 import { type Known, known, lastKnown, type Reading, unknown } from '../../../../src/model/reading.ts';
 import type { RoleRecord, VotersEntry } from '../../../../src/model/roles.ts';
 import type { Instant } from '../../../../src/model/time.ts';
+import { trackClaimed, trackFirstClaim } from '../../../../src/protocol/lease/claimed.ts';
+import { digest } from '../../../../src/protocol/record/digest.ts';
+import { highestClaim } from '../../../../src/protocol/record/epochs.ts';
+import { newestVoters } from '../../../../src/protocol/record/voters/listed.ts';
+import { serverReport } from '../../../../src/protocol/terms/server-report.ts';
+import type { RoleInput } from '../../../../src/protocol/terms/types.ts';
 import { addressOf, serverOf } from '../../builders/mysql.ts';
 import { words } from '../../builders/role.ts';
 import { type Host, monoOf } from './host.ts';

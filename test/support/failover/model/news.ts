@@ -1,10 +1,11 @@
 /** What an agent has last heard of its peers and of the store, as src/engine/facts/peer-reader.ts and record.ts keep it (the news rule). */
-import { decodeRecord } from '../../../../src/cluster/record/entries.ts';
+
 import { EpochEntries } from '../../../../src/engine/facts/epoch-entries.ts';
 import { aged, peerMs } from '../../../../src/engine/facts/peer-reader.ts';
 import type { PeerAnswer } from '../../../../src/model/peer.ts';
 import type { Known, Reading } from '../../../../src/model/reading.ts';
 import type { RoleRecord } from '../../../../src/model/roles.ts';
+import { decodeRecord } from '../../../../src/protocol/record/entries.ts';
 import { type Host, monoOf } from './host.ts';
 import type { World } from './world.ts';
 

@@ -1,6 +1,6 @@
 /** The last resort in the model: instances are stopped and started, Orchestrator forgets, and persons promote hosts. */
 import * as fc from 'fast-check';
-import { decidePromotion } from '../../../../src/failover/promotion/decide.ts';
+import { decidePromotion } from '../../../../src/protocol/succession/promotion/decide.ts';
 import type { Event, History } from './events.ts';
 import { powerOff } from './events.ts';
 import type { Host } from './host.ts';

@@ -1,9 +1,9 @@
 /** Agents of two versions in one cluster: what each of them can read of the other. */
 
-import { decodeRecord, type RecordEntry } from '../../../../src/cluster/record/entries.ts';
-import { holderTerms } from '../../../../src/failover/lease/terms.ts';
 import type { PeerAnswer, PeerStatus } from '../../../../src/model/peer.ts';
 import type { HolderTerms, RoleRecord } from '../../../../src/model/roles.ts';
+import { holderTerms } from '../../../../src/protocol/lease/terms.ts';
+import { decodeRecord, type RecordEntry } from '../../../../src/protocol/record/entries.ts';
 import { decodeStatus } from '../../../../src/providers/peers/status.ts';
 import type { World } from './world.ts';
 

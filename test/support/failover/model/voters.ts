@@ -3,14 +3,14 @@
  * which may be old by now. Each new list is held to its rule with full knowledge of every disk.
  */
 import * as fc from 'fast-check';
-import { quorumOf } from '../../../../src/cluster/members/digest.ts';
-import { encode } from '../../../../src/cluster/record/entries.ts';
-import type { MembershipChange } from '../../../../src/cluster/voters/change-view.ts';
-import { newestVoters } from '../../../../src/cluster/voters/listed.ts';
-import { decideMembers, type MembersInput, nextList } from '../../../../src/failover/members/decide.ts';
-import type { RoleInput } from '../../../../src/failover/role/types.ts';
 import type { VotersEntry } from '../../../../src/model/roles.ts';
 import type { Instant } from '../../../../src/model/time.ts';
+import { decideMembers, type MembersInput, nextList } from '../../../../src/operations/members/decide.ts';
+import { quorumOf } from '../../../../src/protocol/record/digest.ts';
+import { encode } from '../../../../src/protocol/record/entries.ts';
+import type { MembershipChange } from '../../../../src/protocol/record/voters/change-view.ts';
+import { newestVoters } from '../../../../src/protocol/record/voters/listed.ts';
+import type { RoleInput } from '../../../../src/protocol/terms/types.ts';
 import { addressOf } from '../../builders/mysql.ts';
 import { create } from './act.ts';
 import type { Event, History } from './events.ts';

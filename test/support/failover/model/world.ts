@@ -3,11 +3,11 @@
  * leases, the acknowledgements and the fencing of a server whose agent is dead follow the fencing and lease rules in docs/internals/protocol.md.
  */
 
-import { decideRole } from '../../../../src/failover/role/decide.ts';
-import type { RoleDecision, RoleInput } from '../../../../src/failover/role/types.ts';
 import type { Elects } from '../../../../src/model/election.ts';
 import { defaultTerms } from '../../../../src/model/lease.ts';
 import type { ClaimEntry } from '../../../../src/model/roles.ts';
+import { decideRole } from '../../../../src/protocol/role/decide.ts';
+import type { RoleDecision, RoleInput } from '../../../../src/protocol/terms/types.ts';
 import { addressOf, openedEntry, serverOf, votersEntry, writerEntry } from '../../builders/mysql.ts';
 import { act } from './act.ts';
 import { Arbiter } from './arbiter.ts';

@@ -9,9 +9,9 @@ import * as take from '../../../../src/backup/pgbackrest/take.ts';
 import * as job from '../../../../src/backup/runner/job.ts';
 import * as tool from '../../../../src/backup/runner/tool.ts';
 import { backupsReport, publishBackups } from '../../../../src/cluster/reports/backups.ts';
-import { turnAmong } from '../../../../src/failover/members/backup-turn.ts';
-import { serverReport } from '../../../../src/failover/role/server-report.ts';
 import { type BackupJobStatus, firstNotes } from '../../../../src/model/backup-status.ts';
+import { turnAmong } from '../../../../src/operations/members/backup-turn.ts';
+import { serverReport } from '../../../../src/protocol/terms/server-report.ts';
 
 const oldPrimary = '10.0.0.1';
 const newPrimary = '10.0.0.2';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { carriedOver, primaryPart, replicaPart } from '../../../../src/backup/pgbackrest/members.ts';
-import { turnAmong } from '../../../../src/failover/members/backup-turn.ts';
+import { turnAmong } from '../../../../src/operations/members/backup-turn.ts';
 
 const fit = { streams: true, backsUp: true, replicatesFrom: '10.0.0.1' };
 const failed = { at: 6, because: 'no room' };

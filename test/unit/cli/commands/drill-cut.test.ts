@@ -2,9 +2,9 @@
 import { expect, it } from 'vitest';
 import { againstCut, stayWith, whileCut } from '../../../../src/cli/commands/drill-cut.ts';
 import type { LedgerDeps } from '../../../../src/cli/commands/drill-ledger.ts';
-import { cutRules, sshPorts } from '../../../../src/failover/drill/cut.ts';
 import type { Processes } from '../../../../src/host/processes/port.ts';
 import { Secret } from '../../../../src/model/secret.ts';
+import { cutRules, sshPorts } from '../../../../src/operations/drill/cut.ts';
 
 const cut = { ms: 29_500, peers: ['10.0.0.2', '10.0.0.3'], port: 3306 };
 

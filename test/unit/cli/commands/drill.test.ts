@@ -2,8 +2,8 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { againstLoss } from '../../../../src/cli/commands/drill-steps.ts';
 import { controlRoutes } from '../../../../src/daemon/http/routes.ts';
-import { drillReport } from '../../../../src/failover/drill/report.ts';
 import type { Drill, DrillDecision } from '../../../../src/model/drill.ts';
+import { drillReport } from '../../../../src/operations/drill/report.ts';
 import { type TestHost, testHost } from '../../../support/builders/host.ts';
 import { place } from '../../../support/builders/switchover.ts';
 import { controlSample, viewSample } from '../../../support/builders/view.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { table } from '../../../../src/cli/commands/table.ts';
 import type { Finding } from '../../../../src/cli/doctor/doctor.ts';
-import { encode } from '../../../../src/cluster/record/entries.ts';
+import { encode } from '../../../../src/protocol/record/entries.ts';
 import { createFileStore } from '../../../../src/providers/role-store/file.ts';
 import { type TestHost, testHost } from '../../../support/builders/host.ts';
 import { votersEntry } from '../../../support/builders/mysql.ts';

@@ -1,8 +1,8 @@
 /** `agent promote` over the daemon's socket: each end has its exit code, and each step is told once. */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { controlRoutes } from '../../../../src/daemon/http/routes.ts';
-import { decidePromotion } from '../../../../src/failover/promotion/decide.ts';
-import { type PromotionReport, promotionReport } from '../../../../src/failover/promotion/report.ts';
+import { type PromotionReport, promotionReport } from '../../../../src/operations/promotion/report.ts';
+import { decidePromotion } from '../../../../src/protocol/succession/promotion/decide.ts';
 import { type TestHost, testHost } from '../../../support/builders/host.ts';
 import * as by from '../../../support/builders/mysql.ts';
 import { type PromotionCase, promotionInput } from '../../../support/builders/promotion.ts';

@@ -2,8 +2,8 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { controlRoutes } from '../../../../src/daemon/http/routes.ts';
 import type { View } from '../../../../src/daemon/http/view-port.ts';
-import { drillReport } from '../../../../src/failover/drill/report.ts';
 import type { Overview } from '../../../../src/model/overview.ts';
+import { drillReport } from '../../../../src/operations/drill/report.ts';
 import { startingOverview } from '../../../../src/status/overview/index.ts';
 import { type TestHost, testHost } from '../../../support/builders/host.ts';
 import { controlSample, viewSample } from '../../../support/builders/view.ts';

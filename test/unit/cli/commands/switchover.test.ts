@@ -1,7 +1,7 @@
 /** `agent switchover` over the daemon's socket: each end has its exit code, and each step is told once. */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { controlRoutes } from '../../../../src/daemon/http/routes.ts';
-import { type SwitchoverReport, switchoverReport } from '../../../../src/failover/switchover/report.ts';
+import { type SwitchoverReport, switchoverReport } from '../../../../src/operations/switchover/report.ts';
 import { type TestHost, testHost } from '../../../support/builders/host.ts';
 import { plan } from '../../../support/builders/switchover.ts';
 import { controlSample, viewSample } from '../../../support/builders/view.ts';

@@ -2,9 +2,9 @@
 import { describe, expect, it } from 'vitest';
 import { examine, exitOf, type Finding } from '../../../../src/cli/doctor/doctor.ts';
 import { type DoctorPorts, probesFor } from '../../../../src/cli/doctor/probes.ts';
-import { decodeRecord } from '../../../../src/cluster/record/entries.ts';
 import type { AgentConfig } from '../../../../src/model/config.ts';
 import { ProviderError } from '../../../../src/model/errors.ts';
+import { decodeRecord } from '../../../../src/protocol/record/entries.ts';
 import { clusterConfig } from '../../../support/builders/config.ts';
 import { agentConfig } from '../../../support/builders/daemon.ts';
 import { FakeClock } from '../../../support/fakes/clock.ts';

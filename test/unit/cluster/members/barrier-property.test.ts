@@ -1,13 +1,13 @@
 /** The barrier over random beginnings: hosts that appear, disappear, see part of the others, and race to claim. */
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { countedMembers, digest, quorumOf } from '../../../../src/cluster/members/digest.ts';
 import { mergeReading } from '../../../../src/cluster/members/reading.ts';
 import { newStability, stabilityOf, trackStability } from '../../../../src/cluster/members/stability.ts';
-import { decideVoters } from '../../../../src/cluster/voters/voters.ts';
 import type { Member, MemberList } from '../../../../src/model/membership.ts';
 import { type Known, known, lastKnown, type Reading, unknown } from '../../../../src/model/reading.ts';
 import type { VotersEntry } from '../../../../src/model/roles.ts';
+import { countedMembers, digest, quorumOf } from '../../../../src/protocol/record/digest.ts';
+import { decideVoters } from '../../../../src/protocol/record/voters/voters.ts';
 import {
   config,
   identity,

@@ -1,7 +1,7 @@
 /** Membership changes over random histories of launches, terminations, hangs, partial readings and crashes. */
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { quorumOf } from '../../../../src/cluster/members/digest.ts';
+import { quorumOf } from '../../../../src/protocol/record/digest.ts';
 import { event, World } from '../../../support/membership/change-world.ts';
 
 const histories = (minLength: number) =>

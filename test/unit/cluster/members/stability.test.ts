@@ -1,10 +1,10 @@
 /** For how long the list was the same: what counts, what does not. */
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { digest } from '../../../../src/cluster/members/digest.ts';
 import { newStability, stabilityOf, trackStability } from '../../../../src/cluster/members/stability.ts';
 import type { MemberList } from '../../../../src/model/membership.ts';
 import { known, type Reading, unknown } from '../../../../src/model/reading.ts';
+import { digest } from '../../../../src/protocol/record/digest.ts';
 import { instant, list, member, members, withoutAddress } from '../../../support/membership/build.ts';
 
 type Look = readonly [mono: number, what: readonly number[] | 'fails'];

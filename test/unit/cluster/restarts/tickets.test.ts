@@ -1,6 +1,5 @@
 /** Turns by tickets in the store: when one is taken, acted on, ended, and found void. */
 import { describe, expect, it } from 'vitest';
-import { decodeRecord } from '../../../../src/cluster/record/entries.ts';
 import {
   decideTicket,
   describeTicketHolder,
@@ -8,6 +7,7 @@ import {
 } from '../../../../src/cluster/restarts/tickets.ts';
 import { known, unknown } from '../../../../src/model/reading.ts';
 import type { RoleRecord, Ticket } from '../../../../src/model/roles.ts';
+import { decodeRecord } from '../../../../src/protocol/record/entries.ts';
 import {
   answer,
   instant,

@@ -1,11 +1,11 @@
 /** An ensemble grows while hosts read late, crash and restart in any order: two quorums always share a server. */
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { decodeRecord, encode } from '../../../../src/cluster/record/entries.ts';
 import { holdersOf } from '../../../../src/cluster/slots/claim.ts';
 import { decideSlot } from '../../../../src/cluster/slots/decide.ts';
 import { known } from '../../../../src/model/reading.ts';
 import type { SlotEntry } from '../../../../src/model/roles.ts';
+import { decodeRecord, encode } from '../../../../src/protocol/record/entries.ts';
 import { slot } from '../../../support/builders/zookeeper.ts';
 import { instant, list, member, voters } from '../../../support/membership/build.ts';
 

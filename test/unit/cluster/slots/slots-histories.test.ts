@@ -1,13 +1,13 @@
 /** Random histories of claims, crashes, losses and replacements: what must never happen to a slot. */
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { decodeRecord, encode } from '../../../../src/cluster/record/entries.ts';
 import { holdersOf } from '../../../../src/cluster/slots/claim.ts';
 import { decideSlot } from '../../../../src/cluster/slots/decide.ts';
 import type { SlotDecision } from '../../../../src/cluster/slots/view.ts';
 import type { Member } from '../../../../src/model/membership.ts';
 import { known } from '../../../../src/model/reading.ts';
 import type { SlotEntry } from '../../../../src/model/roles.ts';
+import { decodeRecord, encode } from '../../../../src/protocol/record/entries.ts';
 import { instant, list, member, voters } from '../../../support/membership/build.ts';
 
 const founders = voters([1, 2, 3]);

@@ -1,8 +1,8 @@
 /** Two hosts want one slot at the same moment, many times over: the create decides. */
 import { expect, it } from 'vitest';
-import { decodeRecord, encode } from '../../../../src/cluster/record/entries.ts';
 import { decideSlot } from '../../../../src/cluster/slots/decide.ts';
 import { known } from '../../../../src/model/reading.ts';
+import { decodeRecord, encode } from '../../../../src/protocol/record/entries.ts';
 import { slot } from '../../../support/builders/zookeeper.ts';
 import { within } from '../../../support/contract/limits.ts';
 import { FakeRoles } from '../../../support/fakes/roles.ts';

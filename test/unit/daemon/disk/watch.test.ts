@@ -3,14 +3,14 @@
 import { describe, expect, it } from 'vitest';
 import { DiskWatch, type DiskWatchDeps } from '../../../../src/daemon/disk/watch.ts';
 import { SwitchoverRequester } from '../../../../src/daemon/operations/switchover-requester.ts';
-import { diskReport } from '../../../../src/failover/disk/report.ts';
-import { serverReport } from '../../../../src/failover/role/server-report.ts';
-import type { SwitchoverReport } from '../../../../src/failover/switchover/report.ts';
 import type { RunResult } from '../../../../src/host/processes/port.ts';
 import { ProviderError } from '../../../../src/model/errors.ts';
 import type { Facts } from '../../../../src/model/facts.ts';
 import { known, unknown } from '../../../../src/model/reading.ts';
 import type { ServerDisk, WaitingCommit } from '../../../../src/model/server-disk.ts';
+import type { SwitchoverReport } from '../../../../src/operations/switchover/report.ts';
+import { diskReport } from '../../../../src/protocol/terms/disk-report.ts';
+import { serverReport } from '../../../../src/protocol/terms/server-report.ts';
 import { agentConfig, boundService } from '../../../support/builders/daemon.ts';
 import * as by from '../../../support/builders/mysql.ts';
 import { FakeClock } from '../../../support/fakes/clock.ts';

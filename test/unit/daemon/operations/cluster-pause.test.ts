@@ -1,13 +1,13 @@
 /** What is said of the whole cluster stands in the role store before anything else happens, and once. */
 import { describe, expect, it } from 'vitest';
-import { decidePause } from '../../../../src/cluster/pause.ts';
-import { decodeRecord } from '../../../../src/cluster/record/entries.ts';
 import { ClusterPauses } from '../../../../src/daemon/operations/cluster-pause.ts';
 import type { Snapshot } from '../../../../src/engine/cycle/snapshot.ts';
 import type { BoundService } from '../../../../src/engine/profile/bind.ts';
 import type { ArbiterView } from '../../../../src/model/arbiter.ts';
 import type { Facts } from '../../../../src/model/facts.ts';
 import { known, type Reading, unknown } from '../../../../src/model/reading.ts';
+import { decodeRecord } from '../../../../src/protocol/record/entries.ts';
+import { decidePause } from '../../../../src/protocol/record/pause.ts';
 import { plannedStage, planOf, snapshotOf } from '../../../support/builders/daemon.ts';
 import { FakeClock } from '../../../support/fakes/clock.ts';
 import { FakeRoles } from '../../../support/fakes/roles.ts';

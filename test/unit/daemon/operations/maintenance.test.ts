@@ -6,8 +6,8 @@ import {
   type RestartSwitchoverDeps,
 } from '../../../../src/daemon/operations/switchover-for-restart.ts';
 import { SwitchoverRequester } from '../../../../src/daemon/operations/switchover-requester.ts';
-import type { SwitchoverReport } from '../../../../src/failover/switchover/report.ts';
 import type { Outcome, Plan } from '../../../../src/model/plan.ts';
+import type { SwitchoverReport } from '../../../../src/operations/switchover/report.ts';
 import { decodeStatus } from '../../../../src/providers/peers/status.ts';
 import { type SwitchoverCase, switchoverInput } from '../../../support/builders/switchover.ts';
 import { FakeClock } from '../../../support/fakes/clock.ts';

@@ -1,11 +1,11 @@
 /** For how long the stop of a server is held up. */
 import { expect, it } from 'vitest';
 import { beforeStop, leavingMs } from '../../../../src/daemon/operations/planned-stop.ts';
-import { everyVoter } from '../../../../src/failover/in-sync/set.ts';
 import type { Clock } from '../../../../src/host/clock/port.ts';
 import type { Facts } from '../../../../src/model/facts.ts';
 import type { JsonObject } from '../../../../src/model/json.ts';
 import { known } from '../../../../src/model/reading.ts';
+import { everyVoter } from '../../../../src/protocol/terms/in-sync-set.ts';
 import * as by from '../../../support/builders/mysql.ts';
 import { cluster, telling } from '../../../support/builders/rebuild.ts';
 

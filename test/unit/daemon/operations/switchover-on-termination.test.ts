@@ -7,9 +7,9 @@ import {
   TerminationSwitchover,
 } from '../../../../src/daemon/operations/switchover-on-termination.ts';
 import { SwitchoverRequester } from '../../../../src/daemon/operations/switchover-requester.ts';
-import { type SwitchoverReport, switchoverReport } from '../../../../src/failover/switchover/report.ts';
 import type { Facts } from '../../../../src/model/facts.ts';
 import type { Notice } from '../../../../src/model/notice.ts';
+import { type SwitchoverReport, switchoverReport } from '../../../../src/operations/switchover/report.ts';
 import { clusterConfig } from '../../../support/builders/config.ts';
 import { at, type Given, leaves, seenBy } from '../../../support/builders/leaving.ts';
 import { peerStatus } from '../../../support/builders/mysql.ts';

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import type { Cause } from '../../../../src/daemon/operations/switchover-causes.ts';
 import { SwitchoverRequester } from '../../../../src/daemon/operations/switchover-requester.ts';
-import { switchoverReport } from '../../../../src/failover/switchover/report.ts';
+import { switchoverReport } from '../../../../src/operations/switchover/report.ts';
 import { plan } from '../../../support/builders/switchover.ts';
 import { FakeClock } from '../../../support/fakes/clock.ts';
 

@@ -1,7 +1,7 @@
 /** The time that a backlog will take, from what was applied between passes. */
 import { expect, it } from 'vitest';
 import { Backlogs } from '../../../../src/daemon/status/backlogs.ts';
-import { serverReport } from '../../../../src/failover/role/server-report.ts';
+import { serverReport } from '../../../../src/protocol/terms/server-report.ts';
 import { peerStatus } from '../../../support/builders/mysql.ts';
 
 type Pass = readonly [second: number, left: number | undefined];

@@ -1,7 +1,7 @@
 /** The metrics on which alerts depend. */
 import { expect, it } from 'vitest';
-import { lastFailover } from '../../../../src/cluster/record/epochs.ts';
 import { roleSamples } from '../../../../src/daemon/status/metrics.ts';
+import { lastFailover } from '../../../../src/protocol/record/epochs.ts';
 import { backupAgeVerdict } from '../../../../src/services/common/verdict-backup.ts';
 import { measureSamples, metricsText } from '../../../../src/status/reports/metrics.ts';
 import * as by from '../../../support/builders/mysql.ts';

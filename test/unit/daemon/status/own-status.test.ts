@@ -1,8 +1,8 @@
 /** What this agent tells the others: nothing that it does not know, nothing of another incarnation. */
 import { describe, expect, it } from 'vitest';
 import { ownStatus } from '../../../../src/daemon/status/own-status.ts';
-import { serverReport } from '../../../../src/failover/role/server-report.ts';
 import { known, unknown } from '../../../../src/model/reading.ts';
+import { serverReport } from '../../../../src/protocol/terms/server-report.ts';
 import { agentConfig, boundService } from '../../../support/builders/daemon.ts';
 import * as by from '../../../support/builders/mysql.ts';
 import { at, facts } from '../../status/reports/sample.ts';

@@ -1,7 +1,7 @@
 /** A closing by the guard is noted only in the place of the very opening that it ended; a kill only hits that start. */
 import { describe, expect, it } from 'vitest';
 import { withFencedNote } from '../../../../src/daemon/wiring/guard.ts';
-import { serverKiller } from '../../../../src/failover/guard/kill.ts';
+import { serverKiller } from '../../../../src/guard/fence/kill.ts';
 import type { Processes } from '../../../../src/host/processes/port.ts';
 import { emptyState } from '../../../../src/model/state.ts';
 import type { UnitState } from '../../../../src/model/units.ts';

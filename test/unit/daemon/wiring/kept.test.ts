@@ -1,11 +1,11 @@
 /** Which copies of the record and the secret an agent starts from. */
 import { readFile, stat, writeFile } from 'node:fs/promises';
 import { beforeEach, expect, it } from 'vitest';
-import { encode } from '../../../../src/cluster/record/entries.ts';
 import { keptReadings } from '../../../../src/daemon/wiring/kept.ts';
 import { known } from '../../../../src/model/reading.ts';
 import { secretTag } from '../../../../src/model/secret.ts';
 import { type AgentState, emptyState } from '../../../../src/model/state.ts';
+import { encode } from '../../../../src/protocol/record/entries.ts';
 import { recordCopy } from '../../../../src/providers/role-store/copy.ts';
 import { copyingSecrets } from '../../../../src/providers/secrets/copy.ts';
 import { parseBundle } from '../../../../src/providers/secrets/parse.ts';

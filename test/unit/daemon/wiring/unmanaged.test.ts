@@ -4,7 +4,7 @@ import { presentIn } from '../../../../src/daemon/wiring/guard.ts';
 import { objectionTo } from '../../../../src/daemon/wiring/reload-refusal.ts';
 import { watchOf } from '../../../../src/daemon/wiring/watch.ts';
 import type { BoundService } from '../../../../src/engine/profile/bind.ts';
-import type { PolledServer } from '../../../../src/failover/guard/writable-watch.ts';
+import type { PolledServer } from '../../../../src/guard/writable-watch.ts';
 import type { AgentConfig } from '../../../../src/model/config.ts';
 import type { GuardedView } from '../../../../src/model/lease.ts';
 import { encodeMarker } from '../../../../src/services/mysql/datadir/marker.ts';

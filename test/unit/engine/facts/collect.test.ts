@@ -1,13 +1,13 @@
 /** One round of questions: whatever fails is unknown with its last good answer, and nobody acts on an empty one. */
 import { describe, expect, it } from 'vitest';
-import { encode } from '../../../../src/cluster/record/entries.ts';
 import { Collector } from '../../../../src/engine/facts/collect.ts';
 import type { BoundService } from '../../../../src/engine/profile/bind.ts';
-import { serverReport } from '../../../../src/failover/role/server-report.ts';
-import { freshMs } from '../../../../src/failover/role/types.ts';
 import type { ArbiterView } from '../../../../src/model/arbiter.ts';
 import { lastKnown, unknown } from '../../../../src/model/reading.ts';
 import { type AgentState, emptyState } from '../../../../src/model/state.ts';
+import { encode } from '../../../../src/protocol/record/entries.ts';
+import { serverReport } from '../../../../src/protocol/terms/server-report.ts';
+import { freshMs } from '../../../../src/protocol/terms/types.ts';
 import { agentConfig, boundService } from '../../../support/builders/daemon.ts';
 import { votersEntry, writerEntry } from '../../../support/builders/mysql.ts';
 import { fakeMember } from '../../../support/fakes/cloud.ts';

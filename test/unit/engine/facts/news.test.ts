@@ -1,11 +1,11 @@
 /** An agent follows its peers' news, and completes its record with the entries that come with them. */
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { decodeRecord, encode } from '../../../../src/cluster/record/entries.ts';
 import { EpochEntries } from '../../../../src/engine/facts/epoch-entries.ts';
 import { PeerReader, peerMs } from '../../../../src/engine/facts/peer-reader.ts';
 import type { Clock } from '../../../../src/host/clock/port.ts';
 import { holdMs, type PeerStatus } from '../../../../src/model/peer.ts';
 import { known } from '../../../../src/model/reading.ts';
+import { decodeRecord, encode } from '../../../../src/protocol/record/entries.ts';
 import { OwnNews } from '../../../../src/providers/peers/news.ts';
 import type { Peers } from '../../../../src/providers/peers/port.ts';
 import { openedEntry, writerEntry } from '../../../support/builders/mysql.ts';

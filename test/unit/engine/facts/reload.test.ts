@@ -1,10 +1,10 @@
 /** A reload of the configuration while everything outside is silent: what was read goes on to count. */
 import { describe, expect, it } from 'vitest';
-import { encode } from '../../../../src/cluster/record/entries.ts';
 import { Collector } from '../../../../src/engine/facts/collect.ts';
-import { serverReport } from '../../../../src/failover/role/server-report.ts';
 import type { AgentConfig } from '../../../../src/model/config.ts';
 import { emptyState } from '../../../../src/model/state.ts';
+import { encode } from '../../../../src/protocol/record/entries.ts';
+import { serverReport } from '../../../../src/protocol/terms/server-report.ts';
 import { agentConfig, boundService } from '../../../support/builders/daemon.ts';
 import { votersEntry, writerEntry } from '../../../support/builders/mysql.ts';
 import { type Collecting, collecting } from '../../../support/fakes/collector.ts';

@@ -1,9 +1,9 @@
 /** What compaction removes and keeps: case by case, and in random histories. */
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { decidePause } from '../../../../src/cluster/pause.ts';
-import { decodeRecord, encode } from '../../../../src/cluster/record/entries.ts';
 import { known } from '../../../../src/model/reading.ts';
+import { decodeRecord, encode } from '../../../../src/protocol/record/entries.ts';
+import { decidePause } from '../../../../src/protocol/record/pause.ts';
 import { compact, planCompaction, type Users } from '../../../../src/providers/role-store/compaction.ts';
 import type { StoreEntry } from '../../../../src/providers/role-store/port.ts';
 import { sealAt } from '../../../../src/providers/role-store/removable.ts';

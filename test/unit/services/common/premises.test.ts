@@ -1,11 +1,11 @@
 /** What agents publish and keep about premises, from one pass to the next. */
 import { expect, it } from 'vitest';
-import { premisesReport } from '../../../../src/failover/premises/report.ts';
 import type { Facts } from '../../../../src/model/facts.ts';
 import type { JsonObject } from '../../../../src/model/json.ts';
 import { withNotes } from '../../../../src/model/note.ts';
 import type { BrokenPremise } from '../../../../src/model/premise.ts';
 import { known } from '../../../../src/model/reading.ts';
+import { premisesReport } from '../../../../src/protocol/terms/premises-report.ts';
 import { brokenBefore } from '../../../../src/services/common/premises/note.ts';
 import { premisesStages, publishPremises } from '../../../../src/services/common/premises/state.ts';
 import * as by from '../../../support/builders/mysql.ts';

@@ -1,10 +1,10 @@
 /** A new cluster begins with a backup: which host fetches it, what the others do meanwhile, and what it looks like afterwards. */
 import { describe, expect, it } from 'vitest';
-import { decideRole } from '../../../../src/failover/role/decide.ts';
 import type { Facts } from '../../../../src/model/facts.ts';
 import type { JsonObject } from '../../../../src/model/json.ts';
 import type { Member } from '../../../../src/model/membership.ts';
 import { known, unknown } from '../../../../src/model/reading.ts';
+import { decideRole } from '../../../../src/protocol/role/decide.ts';
 import { mysqlProfile } from '../../../../src/services/mysql/index.ts';
 import {
   type Case,

@@ -1,11 +1,11 @@
 /** What a member publishes about its comparisons, and when it runs one by itself. */
 import { describe, expect, it } from 'vitest';
-import { comparisonReport } from '../../../../src/failover/role/comparison-report.ts';
 import type { ComparisonStatus } from '../../../../src/model/comparison.ts';
 import type { Facts } from '../../../../src/model/facts.ts';
 import type { JsonObject } from '../../../../src/model/json.ts';
 import { withNotes } from '../../../../src/model/note.ts';
 import { known } from '../../../../src/model/reading.ts';
+import { comparisonReport } from '../../../../src/protocol/terms/comparison-report.ts';
 import { dueOf } from '../../../../src/services/mysql/comparison/desired.ts';
 import {
   publishComparison,

@@ -1,11 +1,11 @@
 /** Read replicas: i-1 to i-3 vote, i-4 and i-5 do not. i-2 was the primary, and i-1 has succeeded it with 0-2-9. */
 import { describe, expect, it } from 'vitest';
 import { checkRules } from '../../../../src/config/rules.ts';
-import { decideMembers } from '../../../../src/failover/members/decide.ts';
 import type { Facts } from '../../../../src/model/facts.ts';
 import type { JsonObject } from '../../../../src/model/json.ts';
 import { known } from '../../../../src/model/reading.ts';
 import type { RoleRecord } from '../../../../src/model/roles.ts';
+import { decideMembers } from '../../../../src/operations/members/decide.ts';
 import { withdrawalMs } from '../../../../src/services/common/replication/delay-choice.ts';
 import { lackingMembers } from '../../../../src/services/mysql/backup/lacking.ts';
 import { seedFrom } from '../../../../src/services/mysql/datadir/desired/seed.ts';

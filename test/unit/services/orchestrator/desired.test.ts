@@ -1,9 +1,9 @@
 /** Orchestrator's stage from blank host to member of a quorum, pass by pass. */
 import { describe, expect, it } from 'vitest';
-import { digest } from '../../../../src/cluster/members/digest.ts';
 import { known, unknown } from '../../../../src/model/reading.ts';
 import { describeText, hasSecret } from '../../../../src/model/secret.ts';
 import type { UnitWant } from '../../../../src/model/want.ts';
+import { digest } from '../../../../src/protocol/record/digest.ts';
 import { instant, list, members, record, silent, voters } from '../../../support/membership/build.ts';
 import { facts, formed, formedState, input, nothingSeen } from '../../../support/membership/orchestrator.ts';
 import {

@@ -1,7 +1,7 @@
 /** orchestrator.conf.json: what is rendered, what may be passed through, what is refused and why. */
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { phases } from '../../../../src/failover/hooks/events/phases.ts';
+import { phases } from '../../../../src/operations/hooks/events/phases.ts';
 import { hookSettings, renderSettings } from '../../../../src/services/orchestrator/desired-settings.ts';
 import { fitsType, settingsTable } from '../../../../src/services/orchestrator/settings-table.ts';
 import { voters } from '../../../support/membership/build.ts';

@@ -2,9 +2,9 @@
 
 import { describe, expect, it } from 'vitest';
 import { loadConfig } from '../../../../src/config/load.ts';
-import { serverReport } from '../../../../src/failover/role/server-report.ts';
 import type { Facts } from '../../../../src/model/facts.ts';
 import { known, unknown } from '../../../../src/model/reading.ts';
+import { serverReport } from '../../../../src/protocol/terms/server-report.ts';
 import { profiles } from '../../../../src/services/index.ts';
 import type { MemberFile, ServerState } from '../../../../src/services/postgresql/cluster/observed.ts';
 import { publishMember } from '../../../../src/services/postgresql/cluster/present.ts';

@@ -1,8 +1,8 @@
 /** When the copy of a control file tells a primary's last position. */
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { serverReport } from '../../../../src/failover/role/server-report.ts';
 import { known, unknown } from '../../../../src/model/reading.ts';
+import { serverReport } from '../../../../src/protocol/terms/server-report.ts';
 import { publishMember } from '../../../../src/services/postgresql/cluster/present.ts';
 import { parseShutdown } from '../../../../src/services/postgresql/cluster/shutdown.ts';
 import type { Observed } from '../../../../src/services/postgresql/observed.ts';

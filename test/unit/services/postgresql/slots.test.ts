@@ -1,8 +1,8 @@
 /** Whom the consumers of failover slots wait for, which slots receivers use, and what the check says. */
 import { describe, expect, it } from 'vitest';
-import { everyVoter } from '../../../../src/failover/in-sync/set.ts';
 import type { JsonObject } from '../../../../src/model/json.ts';
 import { known } from '../../../../src/model/reading.ts';
+import { everyVoter } from '../../../../src/protocol/terms/in-sync-set.ts';
 import { standbyName } from '../../../../src/services/postgresql/cluster/connection.ts';
 import type { Pass } from '../../../../src/services/postgresql/cluster/steps.ts';
 import { copyWants } from '../../../../src/services/postgresql/slots/desired-copies.ts';

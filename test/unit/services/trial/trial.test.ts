@@ -12,7 +12,7 @@ import { type Assembly, assemble } from '../../../../src/daemon/wiring/assembly.
 import { type AnyProfile, binder } from '../../../../src/engine/profile/bind.ts';
 import { createAdapters } from '../../../../src/engine/wiring/adapters.ts';
 import { createEngine } from '../../../../src/engine/wiring/engine.ts';
-import { RenewalsGranted } from '../../../../src/failover/lease/renewals-granted.ts';
+import { RenewalsGranted } from '../../../../src/protocol/lease/renewals-granted.ts';
 import { profiles } from '../../../../src/services/index.ts';
 import { testHost } from '../../../support/builders/host.ts';
 import { portOf } from '../../../support/contract/serve.ts';

@@ -1,6 +1,6 @@
 /** The events that follow from the role record and the alert log. */
 import { expect, it } from 'vitest';
-import { lastFailover } from '../../../../src/cluster/record/epochs.ts';
+import { lastFailover } from '../../../../src/protocol/record/epochs.ts';
 import { alertEvents, recordEvents } from '../../../../src/status/events/derived.ts';
 import * as by from '../../../support/builders/mysql.ts';
 

@@ -1,8 +1,8 @@
 /** What status and a switchover make of members that differ, or await their comparison. */
 import { expect, it } from 'vitest';
-import { differenceOf } from '../../../../src/failover/switchover/comparison.ts';
-import { decideSwitchover } from '../../../../src/failover/switchover/decide.ts';
 import { known } from '../../../../src/model/reading.ts';
+import { differenceOf } from '../../../../src/operations/switchover/comparison.ts';
+import { decideSwitchover } from '../../../../src/operations/switchover/decide.ts';
 import * as by from '../../../support/builders/mysql.ts';
 import { plan, switchoverInput } from '../../../support/builders/switchover.ts';
 import { overviewIn } from '../../../support/overview/states.ts';

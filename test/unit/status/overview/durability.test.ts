@@ -1,8 +1,8 @@
 /** What status and the drill say of durability, beyond the golden states: witnesses, commits that wait, changes under way. */
 import { describe, expect, it } from 'vitest';
-import { decideDrill } from '../../../../src/failover/drill/decide.ts';
-import { type DrillReport, drillReport, drillText } from '../../../../src/failover/drill/report.ts';
 import { known } from '../../../../src/model/reading.ts';
+import { decideDrill } from '../../../../src/operations/drill/decide.ts';
+import { type DrillReport, drillReport, drillText } from '../../../../src/operations/drill/report.ts';
 import { groupsOf } from '../../../../src/status/overview/groups.ts';
 import * as by from '../../../support/builders/mysql.ts';
 import * as forced from '../../../support/overview/states.ts';

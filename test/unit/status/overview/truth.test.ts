@@ -1,10 +1,10 @@
 /** Whatever ails the hosts, and whichever host is asked: what the overview says is so. */
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { decideDrill } from '../../../../src/failover/drill/decide.ts';
-import { drillReport } from '../../../../src/failover/drill/report.ts';
 import { plain } from '../../../../src/lib/style.ts';
 import { known } from '../../../../src/model/reading.ts';
+import { decideDrill } from '../../../../src/operations/drill/decide.ts';
+import { drillReport } from '../../../../src/operations/drill/report.ts';
 import { drill } from '../../../../src/services/orchestrator/drill.ts';
 import type { Observed } from '../../../../src/services/orchestrator/observe.ts';
 import { optionsSchema } from '../../../../src/services/orchestrator/options.ts';

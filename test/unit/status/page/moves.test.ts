@@ -1,6 +1,6 @@
 /** The bars of the page, from the record of epochs. */
 import { describe, expect, it } from 'vitest';
-import type { EpochReport } from '../../../../src/failover/history/epochs.ts';
+import type { EpochReport } from '../../../../src/operations/history/epochs.ts';
 import { movesOf } from '../../../../src/status/page/moves.ts';
 import { done, epochOf, history, ledBy, now, openedAt } from '../../../support/page/samples.ts';
 

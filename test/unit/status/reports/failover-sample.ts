@@ -1,6 +1,6 @@
 /** A master that died at 10:00:00 and what followed, as one host's agent knows it. */
-import type { EpochReport, EpochsReport } from '../../../../src/failover/history/epochs.ts';
-import type { ShownEvent } from '../../../../src/failover/history/timeline.ts';
+import type { EpochReport, EpochsReport } from '../../../../src/operations/history/epochs.ts';
+import type { ShownEvent } from '../../../../src/operations/history/timeline.ts';
 
 /** ms after 10:00:00. */
 export const pastTen = (ms: number): number => Date.UTC(2026, 0, 2, 10) + ms;

@@ -1,5 +1,5 @@
 /** A host among three, its plan and its cycle, as the reports get them. */
-import { holderTerms } from '../../../../src/failover/lease/terms.ts';
+
 import type { Facts } from '../../../../src/model/facts.ts';
 import type { Member } from '../../../../src/model/membership.ts';
 import type { PeerAnswer } from '../../../../src/model/peer.ts';
@@ -7,6 +7,7 @@ import type { Outcome, StageResult } from '../../../../src/model/plan.ts';
 import { known } from '../../../../src/model/reading.ts';
 import { emptyState } from '../../../../src/model/state.ts';
 import type { Verdict } from '../../../../src/model/verdict.ts';
+import { holderTerms } from '../../../../src/protocol/lease/terms.ts';
 import type { CycleView } from '../../../../src/status/reports/status.ts';
 
 /** 2026-01-02T03:04:05Z. */

@@ -1,10 +1,11 @@
 /** Has one voter make the first backup of a clone or after a rewind, with or without a schedule. Pure. */
-import { serverReport } from '../../../../failover/role/server-report.ts';
+
 import type { Facts } from '../../../../model/facts.ts';
 import { peerStatus } from '../../../../model/peer.ts';
 import { lastKnown } from '../../../../model/reading.ts';
 import { lineageOf } from '../../../../model/rewind.ts';
 import type { DesiredStage } from '../../../../model/want.ts';
+import { serverReport } from '../../../../protocol/terms/server-report.ts';
 import { textFile } from '../../../common/desired-files.ts';
 import { runningUnit, sideStage } from '../../../common/desired-stage.ts';
 import type { Input } from '../../options.ts';

@@ -1,10 +1,11 @@
 /** Keeps remote accounts of a new MariaDB cluster from holding READ_ONLY ADMIN, with which they could write on a replica. Pure. */
-import { originOf } from '../../../../failover/lossless/origin.ts';
+
 import { isAtLeast } from '../../../../lib/version.ts';
 import { field } from '../../../../model/fields.ts';
 import { declareNote } from '../../../../model/note.ts';
 import { lastKnown } from '../../../../model/reading.ts';
 import type { Want } from '../../../../model/want.ts';
+import { originOf } from '../../../../protocol/terms/origin.ts';
 import { note } from '../../desired/steps.ts';
 import { quoteGrantee } from '../names.ts';
 import { disconnectStatement, remoteBypass, revocationStatements, revokeStatement } from '../privileges.ts';

@@ -1,8 +1,8 @@
 /** The stages that keep events and accounts in step with the server's role. All are optional. Pure. */
 
-import { decideRole } from '../../../../failover/role/decide.ts';
 import type { Facts } from '../../../../model/facts.ts';
 import type { DesiredStage, Want } from '../../../../model/want.ts';
+import { decideRole } from '../../../../protocol/role/decide.ts';
 import { sideStage } from '../../../common/desired-stage.ts';
 import type { Observed } from '../../observed.ts';
 import type { Input } from '../../options.ts';

@@ -1,8 +1,9 @@
 /** Builds the SQL steps of the stages in stages.ts, none of which may hold a pass up. Pure. */
-import { decideRole } from '../../../../failover/role/decide.ts';
-import type { RoleDecision } from '../../../../failover/role/types.ts';
+
 import type { Text } from '../../../../model/secret.ts';
 import type { Want } from '../../../../model/want.ts';
+import { decideRole } from '../../../../protocol/role/decide.ts';
+import type { RoleDecision } from '../../../../protocol/terms/types.ts';
 import { notAfter, sql } from '../../desired/steps.ts';
 import type { ServerState } from '../../observed.ts';
 import type { RoleContext } from '../../replication/desired/context.ts';

@@ -7,13 +7,13 @@
  * 4. The other hosts give up their blank servers and get copies (aside.ts).
  */
 
-import { serverReport } from '../../../../failover/role/server-report.ts';
 import type { Facts } from '../../../../model/facts.ts';
 import { awaitedPerson } from '../../../../model/plan.ts';
 import { lastKnown } from '../../../../model/reading.ts';
 import { docPage } from '../../../../model/remedies.ts';
 import { describeText } from '../../../../model/secret.ts';
 import type { Want } from '../../../../model/want.ts';
+import { serverReport } from '../../../../protocol/terms/server-report.ts';
 import { sql, waitFor } from '../../desired/steps.ts';
 import type { Dialect } from '../../dialect/dialect.ts';
 import { dialects } from '../../dialect/index.ts';

@@ -11,13 +11,13 @@
  * The data directory is then empty, and is filled like that of any new server.
  */
 
-import { beganWithData, lastActivated } from '../../../../cluster/record/epochs.ts';
 import { batches } from '../../../../lib/batches.ts';
 import type { Facts } from '../../../../model/facts.ts';
 import type { NoteWrites } from '../../../../model/note.ts';
 import { lastKnown } from '../../../../model/reading.ts';
 import type { RebuildOrder } from '../../../../model/rebuild.ts';
 import type { Want } from '../../../../model/want.ts';
+import { beganWithData, lastActivated } from '../../../../protocol/record/epochs.ts';
 import { unattachedNote } from '../../../common/replication/notes.ts';
 import { stopUnit } from '../../../common/wants.ts';
 import { command, note, refuse, waitFor, write } from '../../desired/steps.ts';

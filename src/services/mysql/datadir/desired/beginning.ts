@@ -4,13 +4,6 @@
  * logs do not reach back to the first transaction. Pure.
  */
 
-import { nameOfVoter } from '../../../../cluster/members/digest.ts';
-import { activeEpoch } from '../../../../cluster/record/epochs.ts';
-import type { VotersDecision } from '../../../../cluster/voters/listed.ts';
-import { decideVoters } from '../../../../cluster/voters/voters.ts';
-import { majorityLost, remainingVoters, whyOff } from '../../../../failover/claim/remaining-voters.ts';
-import type { ServerReport } from '../../../../failover/role/server-report.ts';
-import { serverReport } from '../../../../failover/role/server-report.ts';
 import { isCloneBegin } from '../../../../model/backup.ts';
 import type { Facts } from '../../../../model/facts.ts';
 import { peerStatus } from '../../../../model/peer.ts';
@@ -20,6 +13,13 @@ import type { Published } from '../../../../model/report.ts';
 import type { Voter } from '../../../../model/roles.ts';
 import { sourceBegin } from '../../../../model/source.ts';
 import type { Want } from '../../../../model/want.ts';
+import { nameOfVoter } from '../../../../protocol/record/digest.ts';
+import { activeEpoch } from '../../../../protocol/record/epochs.ts';
+import type { VotersDecision } from '../../../../protocol/record/voters/listed.ts';
+import { decideVoters } from '../../../../protocol/record/voters/voters.ts';
+import { majorityLost, remainingVoters, whyOff } from '../../../../protocol/role/remaining-voters.ts';
+import type { ServerReport } from '../../../../protocol/terms/server-report.ts';
+import { serverReport } from '../../../../protocol/terms/server-report.ts';
 import { beginOfClone } from '../../../common/clone-option.ts';
 import { beginOfRewind } from '../../../common/replication/rewind.ts';
 import { create, refuse, waitFor } from '../../desired/steps.ts';

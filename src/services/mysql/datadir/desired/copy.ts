@@ -3,13 +3,13 @@
  * outlives the agent; a pass only watches it. An unfinished copy is removed and retried with a growing backoff. Pure.
  */
 
-import { lastActivated } from '../../../../cluster/record/epochs.ts';
 import { showDuration, showSize } from '../../../../lib/quantity.ts';
 import { describeBegin } from '../../../../model/backup.ts';
 import type { CopyProgress } from '../../../../model/copy.ts';
 import type { Facts } from '../../../../model/facts.ts';
 import { sourceBegin } from '../../../../model/source.ts';
 import type { Want } from '../../../../model/want.ts';
+import { lastActivated } from '../../../../protocol/record/epochs.ts';
 import { stopUnit } from '../../../common/wants.ts';
 import { backoffLeft, type Failures } from '../../desired/backoff.ts';
 import { command, detached, note, waitFor } from '../../desired/steps.ts';

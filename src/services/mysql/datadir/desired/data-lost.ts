@@ -4,12 +4,12 @@
  * lists may still run, and a terminated instance's volume may have newer data than any backup. Pure.
  */
 
-import { lastActivated } from '../../../../cluster/record/epochs.ts';
-import { newestVoters } from '../../../../cluster/voters/listed.ts';
-import { startOverRemedy } from '../../../../failover/claim/remaining-voters.ts';
-import { isGivenUp, isTerminated } from '../../../../failover/role/voters.ts';
 import type { Facts } from '../../../../model/facts.ts';
 import { docPage } from '../../../../model/remedies.ts';
+import { lastActivated } from '../../../../protocol/record/epochs.ts';
+import { newestVoters } from '../../../../protocol/record/voters/listed.ts';
+import { startOverRemedy } from '../../../../protocol/role/remaining-voters.ts';
+import { isGivenUp, isTerminated } from '../../../../protocol/terms/voters.ts';
 import { refuse } from '../../desired/steps.ts';
 import type { MysqlOptions } from '../../options.ts';
 import type { Beginning } from './scratch.ts';

@@ -3,12 +3,13 @@
  * give a copy. Each pass checks that again during the fetch, and once more before the backup is used, because the primary may
  * have changed. If the backup is rejected, the reason is noted and the member gets a copy instead. Pure.
  */
-import { knownClaim } from '../../../../cluster/record/epochs.ts';
+
 import { showMoment } from '../../../../lib/moment.ts';
 import { showDuration, showSize } from '../../../../lib/quantity.ts';
 import type { CopyProgress, JoiningBackup } from '../../../../model/copy.ts';
 import type { Facts } from '../../../../model/facts.ts';
 import { peerStatus } from '../../../../model/peer.ts';
+import { knownClaim } from '../../../../protocol/record/epochs.ts';
 import { backoffLeft } from '../../desired/backoff.ts';
 import type { Dialect } from '../../dialect/dialect.ts';
 import { parseBinlogState, unnamedIn } from '../../gtid/mariadb-state.ts';

@@ -4,14 +4,14 @@
  * requires a copy never starts blank. Pure.
  */
 
-import { knownClaim } from '../../../../cluster/record/epochs.ts';
-import { orderInForce } from '../../../../failover/upgrade/order.ts';
 import type { Facts } from '../../../../model/facts.ts';
 import type { Reading } from '../../../../model/reading.ts';
 import type { RequiredCopy } from '../../../../model/rebuild.ts';
 import type { UpgradeOrder } from '../../../../model/upgrade.ts';
 import { maxLagSeconds } from '../../../../model/verdict.ts';
 import { type Wait, wait } from '../../../../model/wait.ts';
+import { orderInForce } from '../../../../operations/upgrade/order.ts';
+import { knownClaim } from '../../../../protocol/record/epochs.ts';
 import { rebuildNote } from '../../notes.ts';
 import type { DialectName, Observed, PrimaryLogs } from '../../observed.ts';
 import { standInOf } from '../../rejoin/stand-in.ts';

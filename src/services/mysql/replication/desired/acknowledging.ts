@@ -1,10 +1,10 @@
 /** Makes a replica acknowledge the primary's commits, and notes when it is a witness of them (docs/durability.md). Pure. */
 
-import { knownClaim } from '../../../../cluster/record/epochs.ts';
-import { isCurrent } from '../../../../failover/lossless/testimony.ts';
-import { isGone } from '../../../../failover/role/voters.ts';
 import { staleAfterMs } from '../../../../model/report.ts';
 import type { Want } from '../../../../model/want.ts';
+import { isCurrent } from '../../../../protocol/durability/testimony.ts';
+import { knownClaim } from '../../../../protocol/record/epochs.ts';
+import { isGone } from '../../../../protocol/terms/voters.ts';
 import { isMuted, isStandIn } from '../../../common/replication/in-sync.ts';
 import {
   inIncarnation,

@@ -1,7 +1,8 @@
 /** Applies everything received from the old primary before this server may write (the activation rule in docs/internals/protocol.md). */
-import { activationOf, highestClaim, sameHolder } from '../../../../cluster/record/epochs.ts';
+
 import { lastKnown } from '../../../../model/reading.ts';
 import type { RefuseWant, Want } from '../../../../model/want.ts';
+import { activationOf, highestClaim, sameHolder } from '../../../../protocol/record/epochs.ts';
 import { refuse, sql, waitFor } from '../../desired/steps.ts';
 import type { ReplicationState } from '../../observed.ts';
 import type { RoleContext } from './context.ts';

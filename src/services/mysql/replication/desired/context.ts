@@ -1,9 +1,9 @@
 /** The context of one role decision, and a want that any outcome of it may need. */
 
-import type { RoleDecision } from '../../../../failover/role/types.ts';
 import { lastResultOf } from '../../../../lib/memo.ts';
 import type { Facts } from '../../../../model/facts.ts';
 import type { Want } from '../../../../model/want.ts';
+import type { RoleDecision } from '../../../../protocol/terms/types.ts';
 import { roleStage } from '../../../common/replication/role-stages.ts';
 import { encodeMarker, type Marker, names } from '../../datadir/marker.ts';
 import { waitFor, write } from '../../desired/steps.ts';

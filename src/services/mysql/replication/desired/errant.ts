@@ -3,12 +3,12 @@
  * was acknowledged, the agent names them and waits for an operator.
  */
 
-import { highestClaim } from '../../../../cluster/record/epochs.ts';
-import { decideRole } from '../../../../failover/role/decide.ts';
-import { executedWhileWritable, peerOf } from '../../../../failover/role/voters.ts';
 import type { Facts } from '../../../../model/facts.ts';
 import { lastKnown } from '../../../../model/reading.ts';
 import type { DesiredStage, Want } from '../../../../model/want.ts';
+import { highestClaim } from '../../../../protocol/record/epochs.ts';
+import { decideRole } from '../../../../protocol/role/decide.ts';
+import { executedWhileWritable, peerOf } from '../../../../protocol/terms/voters.ts';
 import { sideStage } from '../../../common/desired-stage.ts';
 import { isUnattached } from '../../../common/replication/notes.ts';
 import { note, refuse, waitFor } from '../../desired/steps.ts';

@@ -3,17 +3,17 @@
  * docs/internals/protocol.md). It needs no server on this host, and runs during a pause. Pure.
  */
 
-import { lastActivated, replacedByElection } from '../../../../cluster/record/epochs.ts';
-import { addressOf } from '../../../../cluster/voters/listed.ts';
-import { holdLines } from '../../../../failover/arbiter/hold.ts';
-import { unsettled } from '../../../../failover/arbiter/recoveries.ts';
-import { isStoreOut } from '../../../../failover/arbiter/store-outage.ts';
-import { voterReportsOf } from '../../../../failover/lossless/voter-reports.ts';
-import { serverReport } from '../../../../failover/role/server-report.ts';
 import type { Facts } from '../../../../model/facts.ts';
 import { holdPath } from '../../../../model/places.ts';
 import { lastKnown } from '../../../../model/reading.ts';
 import type { DesiredStage } from '../../../../model/want.ts';
+import { holdLines } from '../../../../protocol/arbiter/hold.ts';
+import { unsettled } from '../../../../protocol/arbiter/recoveries.ts';
+import { isStoreOut } from '../../../../protocol/arbiter/store-outage.ts';
+import { voterReportsOf } from '../../../../protocol/durability/voter-reports.ts';
+import { lastActivated, replacedByElection } from '../../../../protocol/record/epochs.ts';
+import { addressOf } from '../../../../protocol/record/voters/listed.ts';
+import { serverReport } from '../../../../protocol/terms/server-report.ts';
 import { sideStage } from '../../../common/desired-stage.ts';
 import { ordersIn } from '../../../common/replication/switchover.ts';
 import { evenPaused, write } from '../../desired/steps.ts';

@@ -1,15 +1,15 @@
 /** The part of MySQL and MariaDB in the in-sync set: what a replica reports, and the primary's locks. Pure. */
 
-import { isReader } from '../../../../cluster/readers.ts';
-import { lastActivated, sameHolder } from '../../../../cluster/record/epochs.ts';
-import { knownVoters } from '../../../../cluster/voters/listed.ts';
 import type { BaseFacts } from '../../../../engine/profile/profile.ts';
-import { decideRole } from '../../../../failover/role/decide.ts';
 import type { Facts } from '../../../../model/facts.ts';
 import { lastKnown } from '../../../../model/reading.ts';
 import type { Published } from '../../../../model/report.ts';
 import type { Text } from '../../../../model/secret.ts';
 import type { DesiredStage, Want } from '../../../../model/want.ts';
+import { lastActivated, sameHolder } from '../../../../protocol/record/epochs.ts';
+import { isReader } from '../../../../protocol/record/readers.ts';
+import { knownVoters } from '../../../../protocol/record/voters/listed.ts';
+import { decideRole } from '../../../../protocol/role/decide.ts';
 import {
   inSyncDecision,
   inSyncStages,

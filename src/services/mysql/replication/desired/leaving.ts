@@ -1,9 +1,9 @@
 /** The wants of the old primary and its replicas while the primary moves (the successor rule in docs/internals/protocol.md). Pure. */
 
-import { knownClaim } from '../../../../cluster/record/epochs.ts';
-import { sessionsNote } from '../../../../failover/switchover/sessions.ts';
 import { lastKnown } from '../../../../model/reading.ts';
 import type { Want } from '../../../../model/want.ts';
+import { sessionsNote } from '../../../../operations/switchover/sessions.ts';
+import { knownClaim } from '../../../../protocol/record/epochs.ts';
 import type { Decided } from '../../../common/replication/driver.ts';
 import { inIncarnation, openingNote, resigningNote } from '../../../common/replication/notes.ts';
 import { closeSessions } from '../../../common/replication/sessions.ts';

@@ -3,12 +3,13 @@
  * former one. Each waiting commit keeps its connection until a replica acknowledges, so that state never ends by itself. Killing
  * single connections would not do: MariaDB answers other waiting commits with OK then. Pure.
  */
-import { activationOf, highestClaim, sameHolder } from '../../../../cluster/record/epochs.ts';
-import { serverReport } from '../../../../failover/role/server-report.ts';
+
 import type { Facts } from '../../../../model/facts.ts';
 import type { NoteOf } from '../../../../model/note.ts';
 import { lastKnown } from '../../../../model/reading.ts';
 import type { Want } from '../../../../model/want.ts';
+import { activationOf, highestClaim, sameHolder } from '../../../../protocol/record/epochs.ts';
+import { serverReport } from '../../../../protocol/terms/server-report.ts';
 import { command, note } from '../../desired/steps.ts';
 import { dialects } from '../../dialect/index.ts';
 import { lockedOutNote } from '../../notes.ts';

@@ -4,7 +4,6 @@
  */
 
 import type { BaseFacts } from '../../../../engine/profile/profile.ts';
-import { freshServer } from '../../../../failover/role/server-report.ts';
 import { doublingMs } from '../../../../lib/backoff.ts';
 import { field } from '../../../../model/fields.ts';
 import { declareNote } from '../../../../model/note.ts';
@@ -12,6 +11,7 @@ import { processlist } from '../../../../model/processlist.ts';
 import { lastKnown } from '../../../../model/reading.ts';
 import { encodeText } from '../../../../model/secret.ts';
 import type { Want } from '../../../../model/want.ts';
+import { freshServer } from '../../../../protocol/terms/server-report.ts';
 import { note } from '../../desired/steps.ts';
 import type { DialectName, Observed } from '../../observed.ts';
 import type { RoleContext } from './context.ts';

@@ -1,15 +1,15 @@
 /** The wants of the primary: it becomes writable, and then keeps its accounts and its durability as they should be. Pure. */
 
-import { nameOfVoter } from '../../../../cluster/members/digest.ts';
-import { activationOf, beganWithData, highestClaim } from '../../../../cluster/record/epochs.ts';
-import { originOf } from '../../../../failover/lossless/origin.ts';
-import { freshServer } from '../../../../failover/role/server-report.ts';
-import type { RoleDecision } from '../../../../failover/role/types.ts';
 import { ledgerSql } from '../../../../model/drill-ledger.ts';
 import { lastKnown } from '../../../../model/reading.ts';
 import type { Voter } from '../../../../model/roles.ts';
 import { secretTag, type Text } from '../../../../model/secret.ts';
 import type { Want } from '../../../../model/want.ts';
+import { nameOfVoter } from '../../../../protocol/record/digest.ts';
+import { activationOf, beganWithData, highestClaim } from '../../../../protocol/record/epochs.ts';
+import { originOf } from '../../../../protocol/terms/origin.ts';
+import { freshServer } from '../../../../protocol/terms/server-report.ts';
+import type { RoleDecision } from '../../../../protocol/terms/types.ts';
 import { noteActivation, withLease } from '../../../common/replication/activation.ts';
 import { accountRules } from '../../accounts/rules.ts';
 import { userStatements } from '../../accounts/statements.ts';

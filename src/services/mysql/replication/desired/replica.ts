@@ -2,11 +2,11 @@
  * Makes this server replicate from the recorded primary: when an epoch begins, and again if it is repointed within the epoch.
  */
 
-import { serverReport } from '../../../../failover/role/server-report.ts';
 import type { NoteOf, NoteWrites } from '../../../../model/note.ts';
 import { lastKnown } from '../../../../model/reading.ts';
 import type { Credential } from '../../../../model/secret.ts';
 import type { Want } from '../../../../model/want.ts';
+import { serverReport } from '../../../../protocol/terms/server-report.ts';
 import { witnessNote } from '../../../common/replication/notes.ts';
 import { waitsToSwitch } from '../../accounts/rules.ts';
 import { loginTag } from '../../accounts/wanted.ts';

@@ -3,13 +3,13 @@
  * names it. If that successor never claims an epoch, they are left replicating from a server that is not the primary.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { isRunning, unsettled } from '../../../../failover/arbiter/recoveries.ts';
-import { isStoreOut } from '../../../../failover/arbiter/store-outage.ts';
-import { serverReport } from '../../../../failover/role/server-report.ts';
 import type { ArbiterView, SeenRecovery } from '../../../../model/arbiter.ts';
 import type { NoteOf } from '../../../../model/note.ts';
 import { peerStatus } from '../../../../model/peer.ts';
 import { lastKnown, type Reading } from '../../../../model/reading.ts';
+import { isRunning, unsettled } from '../../../../protocol/arbiter/recoveries.ts';
+import { isStoreOut } from '../../../../protocol/arbiter/store-outage.ts';
+import { serverReport } from '../../../../protocol/terms/server-report.ts';
 import { astrayNote } from '../../notes.ts';
 import type { ReplicationState } from '../../observed.ts';
 import { notesOf } from '../durability.ts';

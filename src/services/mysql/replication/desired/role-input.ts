@@ -1,11 +1,11 @@
 /** Builds the input of the role decision from the facts and the observation of the server. */
 
-import type { OwnDurability, RoleInput } from '../../../../failover/role/types.ts';
-import { releaseToRecord } from '../../../../failover/upgrade/order.ts';
 import type { Facts } from '../../../../model/facts.ts';
 import type { PromotionDecision, PromotionRequest } from '../../../../model/promotion.ts';
 import { lastKnown } from '../../../../model/reading.ts';
 import type { Origin } from '../../../../model/roles.ts';
+import { releaseToRecord } from '../../../../operations/upgrade/order.ts';
+import type { OwnDurability, RoleInput } from '../../../../protocol/terms/types.ts';
 import type { ServerView } from '../../../common/replication/driver.ts';
 import { activationIn } from '../../../common/replication/notes.ts';
 import { promotionOf, roleInputOf } from '../../../common/replication/role-input.ts';

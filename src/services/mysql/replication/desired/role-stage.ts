@@ -1,8 +1,8 @@
 /** The replication driver of MySQL and MariaDB, and what the stages of a role need besides the protocol's decision. */
 
-import { decideRole } from '../../../../failover/role/decide.ts';
 import type { Facts } from '../../../../model/facts.ts';
 import type { Want } from '../../../../model/want.ts';
+import { decideRole } from '../../../../protocol/role/decide.ts';
 import type { ReplicationDriver, ServerEvidence } from '../../../common/replication/driver.ts';
 import { untilInSync } from '../../../common/replication/in-sync.ts';
 import { isSeenClosed } from '../../../common/replication/record-stage.ts';

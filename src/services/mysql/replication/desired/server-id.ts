@@ -1,9 +1,10 @@
 /** Allocates a unique server_id for a server's data. Pure. */
-import { countedMembers } from '../../../../cluster/members/digest.ts';
-import { encode } from '../../../../cluster/record/entries.ts';
+
 import type { Facts } from '../../../../model/facts.ts';
 import { lastKnown } from '../../../../model/reading.ts';
 import type { Want } from '../../../../model/want.ts';
+import { countedMembers } from '../../../../protocol/record/digest.ts';
+import { encode } from '../../../../protocol/record/entries.ts';
 import { readBack } from '../../../common/replication/steps.ts';
 import type { Marker } from '../../datadir/marker.ts';
 import { create, waitFor } from '../../desired/steps.ts';

@@ -3,11 +3,12 @@
  * [R], and nothing restarts it when the primary is back. A replica that an operator stopped stays stopped (the rejoin rule in
  * docs/internals/protocol.md).
  */
-import { successorOf, unsettled } from '../../../../failover/arbiter/recoveries.ts';
-import { serverReport } from '../../../../failover/role/server-report.ts';
+
 import type { SeenRecovery } from '../../../../model/arbiter.ts';
 import { peerStatus } from '../../../../model/peer.ts';
 import { lastKnown } from '../../../../model/reading.ts';
+import { successorOf, unsettled } from '../../../../protocol/arbiter/recoveries.ts';
+import { serverReport } from '../../../../protocol/terms/server-report.ts';
 import { strandedNote } from '../../notes.ts';
 import type { ReplicationState } from '../../observed.ts';
 import { notesOf } from '../durability.ts';

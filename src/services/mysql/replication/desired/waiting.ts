@@ -1,7 +1,8 @@
 /** Switches whether this server's commits wait for replicas (docs/durability.md). Only a primary's may. Pure. */
-import { knownClaim } from '../../../../cluster/record/epochs.ts';
-import { serverReport } from '../../../../failover/role/server-report.ts';
+
 import type { Want } from '../../../../model/want.ts';
+import { knownClaim } from '../../../../protocol/record/epochs.ts';
+import { serverReport } from '../../../../protocol/terms/server-report.ts';
 import { sql, waitFor } from '../../desired/steps.ts';
 import { startWaiting, stopWaiting, type Waiting } from '../../dialect/semi-sync.ts';
 import { isStalled } from '../durability.ts';

@@ -1,9 +1,9 @@
 /** The check `copies`. Pure. */
 
-import { clusterPause, describeClusterPause } from '../../../../cluster/pause.ts';
 import { type Copies, describeWork, ledgersReport } from '../../../../cluster/reports/ledgers.ts';
 import type { BaseFacts } from '../../../../engine/profile/profile.ts';
 import { counted } from '../../../../lib/style.ts';
+import { clusterPause, describeClusterPause } from '../../../../protocol/record/pause.ts';
 import type { CheckVerdict } from '../../../common/check-verdict.ts';
 import { definePulsarCheck } from '../../define-check.ts';
 import { nameOfBookie } from '../holders.ts';

@@ -1,8 +1,8 @@
 /** What a decision does to a server's commits: as src/services/mysql/replication/desired/{leaving,waiting,primary}.ts. */
 
-import { highestClaim } from '../../../../../src/cluster/record/epochs.ts';
-import { decideAcknowledgement } from '../../../../../src/failover/role/acknowledge.ts';
-import type { RoleDecision } from '../../../../../src/failover/role/types.ts';
+import { highestClaim } from '../../../../../src/protocol/record/epochs.ts';
+import { decideAcknowledgement } from '../../../../../src/protocol/succession/acknowledge.ts';
+import type { RoleDecision } from '../../../../../src/protocol/terms/types.ts';
 import { addressOf } from '../../../builders/mysql.ts';
 import { carryOut } from '../act.ts';
 import { closedFor } from '../look.ts';

@@ -1,9 +1,9 @@
 /** The successor rule of docs/internals/protocol.md, switched off or broken in one part, with the histories in which that part counts. */
 
 import type * as fc from 'fast-check';
-import { decideInSync } from '../../../../../src/failover/in-sync/decide.ts';
-import type { RoleInput } from '../../../../../src/failover/role/types.ts';
 import type { RoleRecord } from '../../../../../src/model/roles.ts';
+import { decideInSync } from '../../../../../src/protocol/durability/in-sync/decide.ts';
+import type { RoleInput } from '../../../../../src/protocol/terms/types.ts';
 import type { CommitHistory } from './events.ts';
 import {
   bystanders,

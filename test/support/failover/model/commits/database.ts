@@ -1,9 +1,9 @@
 /** A server of the model as far as commits go: those that wait, its two threads of replication, and its relay log. */
 
-import type { Hold } from '../../../../../src/failover/arbiter/hold.ts';
-import type { UnfitSince } from '../../../../../src/failover/in-sync/decide.ts';
-import type { InSyncSet } from '../../../../../src/failover/in-sync/set.ts';
-import type { DrainNote, WitnessNote } from '../../../../../src/failover/lossless/testimony.ts';
+import type { Hold } from '../../../../../src/protocol/arbiter/hold.ts';
+import type { UnfitSince } from '../../../../../src/protocol/durability/in-sync/decide.ts';
+import type { DrainNote, WitnessNote } from '../../../../../src/protocol/durability/testimony.ts';
+import type { InSyncSet } from '../../../../../src/protocol/terms/in-sync-set.ts';
 import type { Host } from '../host.ts';
 
 export type Dialect = 'mariadb' | 'mysql' | 'postgresql';

@@ -1,7 +1,7 @@
 /** What befalls the commits of the model besides all that befalls its hosts, and how such a history is played. */
 
-import { quorumOf } from '../../../../../src/cluster/members/digest.ts';
-import { decidePromotion } from '../../../../../src/failover/promotion/decide.ts';
+import { quorumOf } from '../../../../../src/protocol/record/digest.ts';
+import { decidePromotion } from '../../../../../src/protocol/succession/promotion/decide.ts';
 import { orderSwitchover } from '../election.ts';
 import { befall, type Event } from '../events.ts';
 import { PostgresqlWorld } from '../postgresql/world.ts';

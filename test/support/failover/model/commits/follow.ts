@@ -1,12 +1,12 @@
 /** What the agent of a replica does while the primary stays: as src/services/mysql/replication/desired/{acknowledging,replica}.ts. */
 
-import { highestClaim } from '../../../../../src/cluster/record/epochs.ts';
-import { isProved, successionOf } from '../../../../../src/cluster/record/handovers.ts';
-import { isRunning, successorOf, unsettled } from '../../../../../src/failover/arbiter/recoveries.ts';
-import { isCurrent } from '../../../../../src/failover/lossless/testimony.ts';
-import { freshServer } from '../../../../../src/failover/role/server-report.ts';
-import type { RoleDecision } from '../../../../../src/failover/role/types.ts';
-import { isGone } from '../../../../../src/failover/role/voters.ts';
+import { isRunning, successorOf, unsettled } from '../../../../../src/protocol/arbiter/recoveries.ts';
+import { isCurrent } from '../../../../../src/protocol/durability/testimony.ts';
+import { highestClaim } from '../../../../../src/protocol/record/epochs.ts';
+import { isProved, successionOf } from '../../../../../src/protocol/record/handovers.ts';
+import { freshServer } from '../../../../../src/protocol/terms/server-report.ts';
+import type { RoleDecision } from '../../../../../src/protocol/terms/types.ts';
+import { isGone } from '../../../../../src/protocol/terms/voters.ts';
 import { type Member, repoint, startApplier, startReplication, stopReceiver } from './database.ts';
 import { isMuted } from './in-sync.ts';
 import type { Pass } from './look.ts';

@@ -1,12 +1,12 @@
 /** The agents' part in the in-sync set: as src/services/common/replication/in-sync.ts, with MySQL's locks. */
 import { isDeepStrictEqual } from 'node:util';
-import { lastActivated } from '../../../../../src/cluster/record/epochs.ts';
-import type { PrimaryState } from '../../../../../src/failover/in-sync/evidence.ts';
-import { whyUnfit } from '../../../../../src/failover/in-sync/fitness.ts';
-import { hasHeardSets, setToKeep } from '../../../../../src/failover/in-sync/follow.ts';
-import { type InSyncReport, mutedIn } from '../../../../../src/failover/in-sync/set.ts';
-import type { RoleInput } from '../../../../../src/failover/role/types.ts';
 import { lastKnown } from '../../../../../src/model/reading.ts';
+import type { PrimaryState } from '../../../../../src/protocol/durability/in-sync/evidence.ts';
+import { whyUnfit } from '../../../../../src/protocol/durability/in-sync/fitness.ts';
+import { hasHeardSets, setToKeep } from '../../../../../src/protocol/durability/in-sync/follow.ts';
+import { lastActivated } from '../../../../../src/protocol/record/epochs.ts';
+import { type InSyncReport, mutedIn } from '../../../../../src/protocol/terms/in-sync-set.ts';
+import type { RoleInput } from '../../../../../src/protocol/terms/types.ts';
 import { addressOf } from '../../../builders/mysql.ts';
 import { logOf, type Member } from './database.ts';
 import type { Pass } from './look.ts';

@@ -1,12 +1,12 @@
 /** Measures how soon the model has a primary and following replicas again, once its faults have stopped. */
 import * as fc from 'fast-check';
-import { lastActivated } from '../../../../../src/cluster/record/epochs.ts';
-import { patienceMs } from '../../../../../src/failover/election/outage.ts';
+import { lastActivated } from '../../../../../src/protocol/record/epochs.ts';
+import { patienceMs } from '../../../../../src/protocol/succession/election/outage.ts';
 import {
   type RoleDecision,
   settledAfterMs,
   takeoverGraceMs,
-} from '../../../../../src/failover/role/types.ts';
+} from '../../../../../src/protocol/terms/types.ts';
 import { monoOf } from '../host.ts';
 import { stepMs } from '../world.ts';
 import type { Member } from './database.ts';

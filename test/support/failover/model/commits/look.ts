@@ -1,24 +1,24 @@
 /** What an agent sees of its server's commits and publishes: as src/services/mysql/replication/durability.ts and observe-witness.ts. */
 
+import type { PeerStatus } from '../../../../../src/model/peer.ts';
+import { lastKnown } from '../../../../../src/model/reading.ts';
+import type { RoleRecord } from '../../../../../src/model/roles.ts';
+import { holdLines } from '../../../../../src/protocol/arbiter/hold.ts';
+import { unsettled } from '../../../../../src/protocol/arbiter/recoveries.ts';
+import type { PrimaryState } from '../../../../../src/protocol/durability/in-sync/evidence.ts';
+import { isCurrent, testimonyOf } from '../../../../../src/protocol/durability/testimony.ts';
+import { voterReportsOf } from '../../../../../src/protocol/durability/voter-reports.ts';
+import { lastRemoval } from '../../../../../src/protocol/durability/witnesses.ts';
 import {
   activationOf,
   highestClaim,
   lastActivated,
   replacedByElection,
-} from '../../../../../src/cluster/record/epochs.ts';
-import { holdLines } from '../../../../../src/failover/arbiter/hold.ts';
-import { unsettled } from '../../../../../src/failover/arbiter/recoveries.ts';
-import type { PrimaryState } from '../../../../../src/failover/in-sync/evidence.ts';
-import { wantedDurability } from '../../../../../src/failover/lossless/origin.ts';
-import type { DurabilityReport } from '../../../../../src/failover/lossless/report.ts';
-import { isCurrent, testimonyOf } from '../../../../../src/failover/lossless/testimony.ts';
-import { voterReportsOf } from '../../../../../src/failover/lossless/voter-reports.ts';
-import { lastRemoval } from '../../../../../src/failover/lossless/witnesses.ts';
-import { serverReport } from '../../../../../src/failover/role/server-report.ts';
-import type { Gtids, RoleInput } from '../../../../../src/failover/role/types.ts';
-import type { PeerStatus } from '../../../../../src/model/peer.ts';
-import { lastKnown } from '../../../../../src/model/reading.ts';
-import type { RoleRecord } from '../../../../../src/model/roles.ts';
+} from '../../../../../src/protocol/record/epochs.ts';
+import type { DurabilityReport } from '../../../../../src/protocol/terms/durability-report.ts';
+import { wantedDurability } from '../../../../../src/protocol/terms/origin.ts';
+import { serverReport } from '../../../../../src/protocol/terms/server-report.ts';
+import type { Gtids, RoleInput } from '../../../../../src/protocol/terms/types.ts';
 import { ordersIn } from '../../../../../src/services/common/replication/switchover.ts';
 import { addressOf } from '../../../builders/mysql.ts';
 import { words } from '../../../builders/role.ts';

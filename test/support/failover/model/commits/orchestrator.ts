@@ -3,10 +3,10 @@
  * and repoints the rest. A recovery goes on where it began, even if that host no longer leads.
  */
 
-import { activationOf, highestClaim } from '../../../../../src/cluster/record/epochs.ts';
-import type { Hold } from '../../../../../src/failover/arbiter/hold.ts';
-import type { RoleInput } from '../../../../../src/failover/role/types.ts';
 import type { ArbiterView } from '../../../../../src/model/arbiter.ts';
+import type { Hold } from '../../../../../src/protocol/arbiter/hold.ts';
+import { activationOf, highestClaim } from '../../../../../src/protocol/record/epochs.ts';
+import type { RoleInput } from '../../../../../src/protocol/terms/types.ts';
 import type { Recovery as Row } from '../../../../../src/services/orchestrator/api.ts';
 import { recoveriesWants } from '../../../../../src/services/orchestrator/desired-recoveries.ts';
 import { addressOf } from '../../../builders/mysql.ts';

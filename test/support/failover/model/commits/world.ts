@@ -1,11 +1,11 @@
 /** The world of the model with commits that are written, received, acknowledged and applied (the successor rule in docs/internals/protocol.md). */
 
-import { decideInSync } from '../../../../../src/failover/in-sync/decide.ts';
-import type { Durability } from '../../../../../src/failover/lossless/origin.ts';
-import type { RoleDecision, RoleInput } from '../../../../../src/failover/role/types.ts';
 import type { Elects } from '../../../../../src/model/election.ts';
 import { formedNow } from '../../../../../src/model/formed.ts';
 import type { ClaimEntry } from '../../../../../src/model/roles.ts';
+import { decideInSync } from '../../../../../src/protocol/durability/in-sync/decide.ts';
+import type { Durability } from '../../../../../src/protocol/terms/origin.ts';
+import type { RoleDecision, RoleInput } from '../../../../../src/protocol/terms/types.ts';
 import type { Host } from '../host.ts';
 import { changeVoters } from '../voters.ts';
 import { houseRules, type Rules, World } from '../world.ts';

@@ -1,9 +1,9 @@
 /** Carries out the steps of the real driver of PostgreSQL. A step that the model does not know fails the test. */
 import { basename } from 'node:path';
-import { decideAcknowledgement } from '../../../../../src/failover/role/acknowledge.ts';
-import { decideRole } from '../../../../../src/failover/role/decide.ts';
-import type { RoleInput } from '../../../../../src/failover/role/types.ts';
 import type { Step, StepOf } from '../../../../../src/model/step.ts';
+import { decideRole } from '../../../../../src/protocol/role/decide.ts';
+import { decideAcknowledgement } from '../../../../../src/protocol/succession/acknowledge.ts';
+import type { RoleInput } from '../../../../../src/protocol/terms/types.ts';
 import { activationIn, lostStateNote } from '../../../../../src/services/common/replication/notes.ts';
 import { roleWants } from '../../../../../src/services/postgresql/cluster/desired.ts';
 import { donorsOf } from '../../../../../src/services/postgresql/cluster/desired-fill.ts';

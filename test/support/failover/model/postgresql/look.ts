@@ -1,11 +1,12 @@
 /** Turns the model into the facts and the observation that the real driver of PostgreSQL takes. */
-import { trackElection } from '../../../../../src/failover/election/outage.ts';
-import { leaseEnd } from '../../../../../src/failover/lease/terms.ts';
-import type { RoleInput } from '../../../../../src/failover/role/types.ts';
+
 import type { Facts } from '../../../../../src/model/facts.ts';
 import { defaultTerms } from '../../../../../src/model/lease.ts';
 import { known, lastKnown, unknown } from '../../../../../src/model/reading.ts';
 import { emptyState } from '../../../../../src/model/state.ts';
+import { leaseEnd } from '../../../../../src/protocol/lease/terms.ts';
+import { trackElection } from '../../../../../src/protocol/succession/election/outage.ts';
+import type { RoleInput } from '../../../../../src/protocol/terms/types.ts';
 import { openingNote } from '../../../../../src/services/common/replication/notes.ts';
 import { sourceIn } from '../../../../../src/services/postgresql/cluster/connection.ts';
 import type { MemberDisk, ServerState } from '../../../../../src/services/postgresql/cluster/observed.ts';

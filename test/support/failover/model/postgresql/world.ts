@@ -1,6 +1,7 @@
 /** The world of commits with PostgreSQL's servers. Its agents run the real driver, from the observation to the steps. */
-import type { RoleInput } from '../../../../../src/failover/role/types.ts';
+
 import type { Want } from '../../../../../src/model/want.ts';
+import type { RoleInput } from '../../../../../src/protocol/terms/types.ts';
 import { unattachedNote } from '../../../../../src/services/common/replication/notes.ts';
 import type { ServerState } from '../../../../../src/services/postgresql/cluster/observed.ts';
 import { withTag } from '../../../../../src/services/postgresql/cluster/position.ts';

@@ -1,7 +1,7 @@
 /** What the role decision is handed on from the facts, beside what the server itself says. */
 import { expect, it } from 'vitest';
-import type { RoleInput } from '../../../../../src/failover/role/types.ts';
 import type { Facts } from '../../../../../src/model/facts.ts';
+import type { RoleInput } from '../../../../../src/protocol/terms/types.ts';
 import type { Marker } from '../../../../../src/services/mysql/datadir/marker.ts';
 import type { ServerState } from '../../../../../src/services/mysql/observed.ts';
 import { presentOf } from '../../../../../src/services/mysql/replication/desired/role-input.ts';

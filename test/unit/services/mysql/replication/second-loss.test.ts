@@ -1,10 +1,10 @@
 /** The successor is lost before the old primary has repaired itself. */
 import { describe, expect, it } from 'vitest';
-import { serverReport } from '../../../../../src/failover/role/server-report.ts';
 import type { Facts } from '../../../../../src/model/facts.ts';
 import type { JsonObject } from '../../../../../src/model/json.ts';
 import { known, lastKnown, unknown } from '../../../../../src/model/reading.ts';
 import type { ActiveState, UnitState } from '../../../../../src/model/units.ts';
+import { serverReport } from '../../../../../src/protocol/terms/server-report.ts';
 import { rebuild } from '../../../../../src/services/mysql/datadir/rebuild.ts';
 import { mysqlProfile } from '../../../../../src/services/mysql/index.ts';
 import type { Observed } from '../../../../../src/services/mysql/observed.ts';

@@ -1,11 +1,11 @@
 /** What `agent failovers` says of lost commits: from the record alone, before and after the old primary has added to it. */
 import { describe, expect, it } from 'vitest';
-import { decodeRecord, type RecordEntry } from '../../../../../src/cluster/record/entries.ts';
-import { epochsReport } from '../../../../../src/failover/history/epochs.ts';
-import { failoversText, groupFailovers } from '../../../../../src/failover/history/failovers.ts';
 import type { Facts } from '../../../../../src/model/facts.ts';
 import { known, unknown } from '../../../../../src/model/reading.ts';
 import type { Handover, RoleRecord } from '../../../../../src/model/roles.ts';
+import { epochsReport } from '../../../../../src/operations/history/epochs.ts';
+import { failoversText, groupFailovers } from '../../../../../src/operations/history/failovers.ts';
+import { decodeRecord, type RecordEntry } from '../../../../../src/protocol/record/entries.ts';
 import type { Observed } from '../../../../../src/services/mysql/observed.ts';
 import { errantStages } from '../../../../../src/services/mysql/replication/desired/errant.ts';
 import * as by from '../../../../support/builders/mysql.ts';

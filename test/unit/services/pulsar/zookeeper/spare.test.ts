@@ -1,9 +1,9 @@
 /** A group with more members than ZooKeeper servers. */
 import { describe, expect, it } from 'vitest';
-import { serviceReport } from '../../../../../src/cluster/reports/service.ts';
 import type { Facts } from '../../../../../src/model/facts.ts';
 import type { Member } from '../../../../../src/model/membership.ts';
 import { known } from '../../../../../src/model/reading.ts';
+import { serviceReport } from '../../../../../src/protocol/terms/service-report.ts';
 import { evaluateAll } from '../../../../../src/services/pulsar/zookeeper/check.ts';
 import { zookeeperProfile } from '../../../../../src/services/pulsar/zookeeper/index.ts';
 import type { Observed } from '../../../../../src/services/pulsar/zookeeper/observed.ts';
