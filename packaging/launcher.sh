@@ -96,16 +96,18 @@ hold_recovery() {
   done
 }
 
-# Reads the lease file: expiry (ms since boot), and the server's unit, invocation ID and details. All empty without a lease.
+# Reads the lease file: when the server is fenced (ms since boot), and its unit, invocation ID and details. All empty without a lease.
 read_lease() {
-  local key value
+  local key value lapse=''
   end='' unit='' start='' guarded=''
   [[ -e $1 ]] || return 1
   while IFS='=' read -r key value; do
-    case $key in end | unit | start | guarded) printf -v "$key" %s "$value" ;; esac
+    case $key in end | lapse | unit | start | guarded) printf -v "$key" %s "$value" ;; esac
   done <"$1"
   # An unreadable lease counts as expired.
   [[ $end =~ ^[0-9]{1,15}$ ]] || end=0
+  # Where the kernel ends the lease, it may lapse for so long.
+  [[ $end == 0 || ! $lapse =~ ^[1-9][0-9]{0,4}$ ]] || end=$((end + lapse))
 }
 
 # Extends `over` to the expiry that the keeper or hostkeel.renew.service has obtained for the same lease, if that is later.

@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { digestOf, ensureBuild, sourcesDigest } from '../build.ts';
 import { keptDeb } from '../package/packages.ts';
 import { cached } from './cache.ts';
-import { withPackages } from './image.ts';
 import { layerByScript } from './overlay.ts';
 import type { Image } from './types.ts';
 
@@ -28,12 +27,6 @@ export const withPackage = async (image: Image, given?: string): Promise<Image> 
   return { ...image, layers: [layer, ...image.layers] };
 };
 
-/** A member would install it, and most hosts of the bed have no repository. */
-const withFirewall = async (image: Image): Promise<Image> =>
-  image.layers.some((layer) => existsSync(join(layer, 'usr/sbin/nft')))
-    ? image
-    : { ...image, layers: (await withPackages(image, 'nftables', ['nftables'])).layers };
-
 /** As the package's own script does. Without the compiled form each command starts slower. */
 const compile = `chmod 755 ${home}/agent; env -i ${home}/node ${home}/compile.mjs >/dev/null 2>&1 || true`;
 
@@ -41,8 +34,7 @@ const compile = `chmod 755 ${home}/agent; env -i ${home}/node ${home}/compile.mj
  * An image that has `keptDeb`, with the programs of the present sources. `dist` names a folder of others, such as a build with
  * faults.
  */
-export const withPrograms = async (given: Image, dist?: string): Promise<Image> => {
-  const image = await withFirewall(given);
+export const withPrograms = async (image: Image, dist?: string): Promise<Image> => {
   if (dist === undefined && (await keptDeb()).sources === sourcesDigest()) return image;
   const folder = dist ?? (await ensureBuild());
   if (!existsSync(join(folder, 'agent')))

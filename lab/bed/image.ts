@@ -8,7 +8,7 @@ import { must } from './run.ts';
 import { ensureBedTools } from './tools.ts';
 import type { Image } from './types.ts';
 
-// libatomic1: the package's Node is linked against it.
+// The agent's package depends on iproute2, libatomic1 and nftables.
 const basePackages = [
   'systemd',
   'systemd-sysv',
@@ -17,6 +17,7 @@ const basePackages = [
   'ca-certificates',
   'procps',
   'libatomic1',
+  'nftables',
 ];
 
 /** The mirror that this machine itself installs from, or mmdebstrap's own default. */

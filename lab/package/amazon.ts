@@ -32,6 +32,8 @@ const provided = [
   '/bin/sh',
   '/bin/bash',
   'bash = 5.2.15',
+  'iproute = 6.10.0',
+  'nftables = 1.0.4',
   'systemd = 252',
   'rtld(GNU_HASH)',
   ...Object.entries(libraries).flatMap(([library, versions]) =>

@@ -3,7 +3,7 @@ Version: @VERSION@
 Release: 1.@BUILD@
 Summary: Agent that forms, watches and repairs database clusters
 License: @LICENCES@
-Requires: bash, systemd >= 248
+Requires: bash, iproute, nftables, systemd >= 248
 
 %description
 One agent per host that keeps this host's part of a PostgreSQL, MySQL, MariaDB or Pulsar cluster as its configuration says: it learns who
@@ -49,10 +49,11 @@ if [ "$1" = 0 ]; then
     systemctl start hostkeel-close.service || :
     tries=0
     # While the unit restarts, it is neither active nor inactive.
-    until systemctl is-active hostkeel-close.service | grep -qE '^(inactive|failed)$' || [ "$tries" -ge 150 ]; do
+    until systemctl is-active hostkeel-close.service | grep -qE '^(inactive|failed)$' || [ "$tries" -ge 300 ]; do
       tries=$((tries + 1))
       sleep 0.1
     done
+    for table in hostkeel_lease hostkeel_answers; do nft delete table inet $table 2>/dev/null || :; done
     # Without the agent, the rules for raft's port would no longer follow the members.
     systemctl stop hostkeel-firewall.service 2>/dev/null || true
     rm -f /etc/systemd/system/hostkeel-firewall.service /etc/hostkeel-firewall.nft

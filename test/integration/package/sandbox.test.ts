@@ -53,10 +53,10 @@ const said = (): Promise<string> =>
   ]);
 
 describe('the agent in its sandbox', () => {
-  it('has exactly the rights that are tried here, and CAP_KILL for a fence', async () => {
+  it('has exactly the rights that are tried here, and CAP_KILL and CAP_NET_ADMIN for a fence', async () => {
     const shown = ['CapabilityBoundingSet', 'ReadWritePaths'].map((name) => `--property=${name}`);
     expect(await host.run(['systemctl', 'show', 'hostkeel.service', ...shown])).toBe(
-      'CapabilityBoundingSet=cap_chown cap_dac_override cap_fowner cap_kill\nReadWritePaths=/usr/local\n',
+      'CapabilityBoundingSet=cap_chown cap_dac_override cap_fowner cap_kill cap_net_admin\nReadWritePaths=/usr/local\n',
     );
   });
 
