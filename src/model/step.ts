@@ -21,6 +21,11 @@ export interface SqlTarget {
   readonly replies?: readonly string[];
 }
 
+declare const underLease: unique symbol;
+
+/** An instant up to which this host holds the lease, in ms since boot. Only `withLease` in guard/door.ts makes one. */
+export type LeaseDeadline = number & { readonly [underLease]: true };
+
 export interface StepKinds {
   /** Installs the first of `anyOf` that the repositories have. */
   'package.install': {
@@ -156,6 +161,17 @@ export interface StepKinds {
     readonly notAfter?: number;
     /** Only an attempt: the step succeeds whatever the server answers, and waits at most this long for it, ms. */
     readonly attemptMs?: number;
+  };
+  /**
+   * The only step that makes a member's server writable, or marks it as a standby's primary. It writes `file`, and runs the
+   * statements on one connection. From `notAfter` on, nothing is begun or waited for.
+   */
+  'server.activate': {
+    readonly target: SqlTarget;
+    /** Settings that the statements make the server load. */
+    readonly file?: NewFile;
+    readonly statements: readonly Text[];
+    readonly notAfter: LeaseDeadline;
   };
   /** Runs the fencing steps, and kills the server if they fail or take longer than `withinMs`. */
   'server.close': Fenceable & { readonly withinMs: number };

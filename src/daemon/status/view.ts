@@ -1,6 +1,6 @@
 /** Builds the view of the daemon that the HTTP listeners read. */
 
-import { withLease } from '../../engine/cycle/snapshot.ts';
+import { showingLease } from '../../engine/cycle/snapshot.ts';
 import type { BaseFacts, ServicePorts } from '../../engine/profile/profile.ts';
 import type { RoleLoop } from '../../engine/roles/loop.ts';
 import type { Guard } from '../../guard/guard.ts';
@@ -142,7 +142,7 @@ export const viewOf = (deps: ViewDeps): OwnView => {
       const { latest } = deps.board;
       const lease = deps.guard?.view;
       // The lease that the last cycle saw may have expired since.
-      return latest && lease ? withLease(latest, lease) : latest;
+      return latest && lease ? showingLease(latest, lease) : latest;
     },
     newestFacts: () => deps.agent.facts,
     refused: () => deps.board.refused,

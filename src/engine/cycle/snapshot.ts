@@ -21,7 +21,7 @@ export interface Snapshot {
   readonly urgent: boolean;
 }
 
-export const withLease = (snapshot: Snapshot, lease: LeaseView): Snapshot => ({
+export const showingLease = (snapshot: Snapshot, lease: LeaseView): Snapshot => ({
   ...snapshot,
   facts: { ...snapshot.facts, lease },
 });

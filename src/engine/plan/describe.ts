@@ -31,6 +31,8 @@ const describers: { readonly [K in StepKind]: (step: StepOf<K>) => string } = {
   'cloud.release': (s) => `complete the hook ${s.hook}: the group need not wait for ${s.instance}`,
   'dns.point': (s) => `point ${s.record.name} at ${s.record.address}`,
   'sql.run': (s) => `run SQL: ${s.statements.map(describeText).join('; ')}`,
+  'server.activate': (s) =>
+    `under the lease, ${s.file ? `write ${s.file.path} and ` : ''}run SQL: ${s.statements.map(describeText).join('; ')}`,
   'server.close': (s) => `make ${s.unit} read-only and disconnect its clients, or else kill it`,
   'sessions.close': () => "close the clients' sessions between their transactions",
   'api.call': (s) => `${s.method} ${s.url}`,

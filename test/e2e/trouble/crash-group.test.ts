@@ -14,13 +14,15 @@ let steps: readonly string[];
 
 /** Entries of the record, what is noted of it on disk, and the statement that follows from both. */
 const isShared = (step: string): boolean =>
-  /\/store\.create\/|\/state\.note\/(acknowledged-|opening-|record-read)|\/sql\.run\/open$/.test(step);
+  /\/store\.create\/|\/state\.note\/(acknowledged-|opening-|record-read)|\/server\.activate\/open$/.test(
+    step,
+  );
 
 /** What a formation has at least; that a plain life has them shows that the pattern above still means them. */
 const wanted = [
   ...['record-read', 'acknowledged-1', 'opening-opening', 'opening-open'].map((n) => `state.note/${n}`),
   ...['voters/1', 'writer/1', 'opened/1', 'server-id/*'].map((key) => `store.create/${key}`),
-  'sql.run/open',
+  'server.activate/open',
 ];
 
 /** Two stages may come to the same entry, whichever is first. */

@@ -70,7 +70,7 @@ export const stepOf = (list: readonly Want[], end: string): DoWant['step'] => {
 /** Statements of a step, secrets by name. */
 export const statementsOf = (list: readonly Want[], end: string): readonly string[] => {
   const step = stepOf(list, end);
-  if (step.kind !== 'sql.run') throw new Error(`${step.id} runs no SQL`);
+  if (!('statements' in step)) throw new Error(`${step.id} runs no SQL`);
   return step.statements.map(describeText);
 };
 

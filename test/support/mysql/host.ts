@@ -304,6 +304,7 @@ export class LabHost {
     const ctx = { signal: new AbortController().signal, deadlineMs: 60_000 };
     switch (step.kind) {
       case 'sql.run':
+      case 'server.activate':
         await this.#ports.sql.query(step.target, step.statements, ctx);
         return;
       case 'unit.stop':

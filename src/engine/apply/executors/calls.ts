@@ -12,7 +12,7 @@ import { isDoubt, isSameClaim } from '../create-entry.ts';
 import { type Executor, type Executors, type StepContext, within } from '../executor.ts';
 import { withRenamed } from '../rename.ts';
 
-/** ms for one `sql.run`, all its statements together. */
+/** ms for one step of SQL, all its statements together. */
 const SQL_MS = 60_000;
 /** ms for one create, its retries included. */
 const STORE_MS = 15_000;
@@ -71,7 +71,10 @@ const creating =
   };
 
 /** ms that the step may take. Computed right before it begins, because earlier steps have used up time. */
-const leftFor = ({ notAfter }: StepOf<'sql.run'>, { mono }: StepContext): number => {
+export const leftFor = (
+  { notAfter }: StepOf<'sql.run' | 'server.activate'>,
+  { mono }: StepContext,
+): number => {
   if (notAfter === undefined) return SQL_MS;
   const left = notAfter - mono();
   if (left > 0) return Math.min(SQL_MS, left);

@@ -6,6 +6,7 @@ import type { Units } from '../../../host/units/port.ts';
 import type { Secret } from '../../../model/secret.ts';
 import type { Dns } from '../../../providers/dns/port.ts';
 import type { Executors } from '../executor.ts';
+import { activationExecutors } from './activate.ts';
 import { type CallPorts, callExecutors } from './calls.ts';
 import { dnsExecutors } from './dns.ts';
 import { fenceExecutors } from './fence.ts';
@@ -32,6 +33,7 @@ export const makeExecutors = (ports: ApplyPorts): Executors => ({
   ...unitExecutors(ports),
   ...softwareExecutors(ports),
   ...callExecutors(ports),
+  ...activationExecutors(ports.files, ports.sql),
   ...fenceExecutors(ports),
   ...sessionExecutors(ports),
   ...dnsExecutors(ports.dns),

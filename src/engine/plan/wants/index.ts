@@ -16,7 +16,16 @@ const belowRoot = ({ because }: Step): WantPlan =>
     remedy: 'run the agent on the host itself',
   });
 
+/** The cycle may carry out its plan hours later, beside the passes that fence. */
+const outsideRoles = ({ id }: Step): WantPlan =>
+  refused({
+    exit: 'bug',
+    because: `${id} would make a server writable outside the roles' loop`,
+    remedy: 'report this as a bug, with the log',
+  });
+
 const planStep = ({ step, onHost }: DoWant, { stage, current, steps }: PlanContext): WantPlan => {
+  if (step.kind === 'server.activate' && !stage.movesRoles) return outsideRoles(step);
   if (!current.online) return onHost === true ? belowRoot(step) : { steps: [step] };
   return { steps: [...(step.kind === 'unit.start' ? reloadAfter(stage.name, steps) : []), step] };
 };

@@ -1,14 +1,15 @@
-/** The notes and the lease around the step that makes a server writable (the activation rule in docs/internals/protocol.md). Pure. */
+/** The notes around the step that makes a server writable (the activation rule in docs/internals/protocol.md). Pure. */
 
+import { type Activation, lacksDaemon, withLease } from '../../../guard/door.ts';
 import type { Facts } from '../../../model/facts.ts';
 import { effectOf } from '../../../model/state.ts';
 import type { Want } from '../../../model/want.ts';
 import type { RoleInput } from '../../../protocol/terms/types.ts';
 import type { Decided } from './driver.ts';
-import { leaseWait } from './lease-wait.ts';
 import { inIncarnation, openingNote, unattachedNote } from './notes.ts';
 import { roleStage } from './role-stages.ts';
 import { effected, note } from './steps.ts';
+
 export const noteActivation = (
   facts: Facts,
   role: RoleInput,
@@ -31,22 +32,27 @@ export const noteActivation = (
   return isFirst ? effected(noted, effect) : noted;
 };
 
-/**
- * Notes the activation, upon which the guard requests a lease, and wants `activate` once that is held. Its argument is the deadline:
- * the decision and the lease must both still be valid.
- */
-export const withLease = (
+/** Notes the activation, upon which the guard requests a lease, and wants the step once that is held. */
+export const activate = (
   facts: Facts,
   role: RoleInput,
-  { epoch, notAfter }: Decided<'open'>,
-  activate: (deadline: number) => readonly Want[],
+  { epoch, notAfter, because }: Decided<'open'>,
+  how: Pick<Activation, 'before' | 'target' | 'file' | 'statements' | 'until'>,
 ): readonly Want[] => {
-  const { opening, local } = role;
-  const { lease } = facts;
-  const isNoted = opening?.epoch === epoch && opening.start === local.start && opening.phase === 'opening';
-  const noted = isNoted ? [] : [noteActivation(facts, role, epoch, 'opening')];
-  const waiting = leaseWait(facts, local.start, epoch);
-  // Without a guard, nothing would act on the note.
-  if (waiting !== undefined) return lease === undefined ? [waiting] : [...noted, waiting];
-  return [...noted, ...activate(lease?.kind === 'held' ? Math.min(lease.end, notAfter) : notAfter)];
+  const { opening, local, service } = role;
+  const { start } = local;
+  const isNoted = opening?.epoch === epoch && opening.start === start && opening.phase === 'opening';
+  return [
+    // Without a guard, nothing would act on the note.
+    ...(isNoted || lacksDaemon(facts) ? [] : [noteActivation(facts, role, epoch, 'opening')]),
+    ...withLease(facts, {
+      ...how,
+      stage: roleStage(service),
+      subject: 'open',
+      epoch,
+      start,
+      notAfter,
+      because,
+    }),
+  ];
 };

@@ -9,7 +9,7 @@ import type { ClientSessions } from '../../../model/switchover.ts';
 import type { DoWant, Want } from '../../../model/want.ts';
 import { nameOfVoter } from '../../../protocol/record/digest.ts';
 import { activeEpoch } from '../../../protocol/record/epochs.ts';
-import { noteActivation, withLease } from '../../common/replication/activation.ts';
+import { activate, noteActivation } from '../../common/replication/activation.ts';
 import type { Decided, ReplicationDriver } from '../../common/replication/driver.ts';
 import { inIncarnation, resigningNote, unattachedNote } from '../../common/replication/notes.ts';
 import { beforeChange, closeSessions } from '../../common/replication/sessions.ts';
@@ -82,14 +82,12 @@ export const promotionWants = (context: Context, decision: Decided<'open'>): rea
   return [
     ...lostWal(context),
     ...(member.phase === 'blank' ? [memberStep(context, { ...member, phase: 'member' }, because)] : []),
-    ...withLease(facts, role, decision, (notAfter) => [
-      ...quorumSteps(context),
-      ...(isPromoting(observed) ? [] : tagging),
-      sqlStep(context, 'promote', ['SELECT pg_promote(true, 1) WHERE pg_is_in_recovery()'], because, {
-        notAfter,
-      }),
-      untilServer(context, 'the server is writable', because),
-    ]),
+    ...activate(facts, role, decision, {
+      before: [...quorumSteps(context), ...(isPromoting(observed) ? [] : tagging)],
+      target: memberPlacesOf(input).target,
+      statements: [['SELECT pg_promote(true, 1) WHERE pg_is_in_recovery()']],
+      until: untilServer(context, 'the server is writable', because),
+    }),
   ];
 };
 

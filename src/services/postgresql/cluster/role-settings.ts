@@ -13,11 +13,12 @@ import { doStep } from '../../common/wants.ts';
 import { hashOf } from '../desired-files.ts';
 import { signalledNote } from '../notes.ts';
 import { defaultsOf } from '../observed.ts';
-import { placesOf } from '../places.ts';
+import { account, placesOf } from '../places.ts';
 import { asked, line } from '../settings.ts';
 import { copyingFrom, endWorker } from '../slots/settings.ts';
 import { isTuned, tunedWalSize } from '../tuning.ts';
 import { conninfoOf, standbyName } from './connection.ts';
+import type { ServerState } from './observed.ts';
 import { memberPlacesOf } from './places.ts';
 import { memberDiskOf, serverOf } from './reports.ts';
 import type { Pass } from './steps.ts';
@@ -82,9 +83,8 @@ const retention = ({ input, observed }: Pass): Values => {
   return Object.fromEntries(Object.entries(presets).filter(([name]) => !Object.hasOwn(asked(input), name)));
 };
 
-/** Empty once the server runs with these values. One that takes no connections yet is reloaded by a signal. */
-export const settingSteps = (pass: Pass, values: Values, because: string): readonly DoWant[] => {
-  const { stage, input, observed } = pass;
+const roleFileOf = (pass: Pass, values: Values) => {
+  const { input } = pass;
   const delay = limitSecondsOf(input.options) !== undefined && {
     include_if_exists: memberPlacesOf(input).delay,
   };
@@ -93,6 +93,35 @@ export const settingSteps = (pass: Pass, values: Values, because: string): reado
   const text = Object.entries({ ...all, 'hostkeel.role': fingerprint })
     .map(([name, value]) => `${line(name, value)}\n`)
     .join('');
+  return { text, fingerprint };
+};
+
+const resetsOf = ({ overridden }: ServerState, values: Values): readonly string[] =>
+  overridden
+    .filter((name) => roleSettings.includes(name) || Object.hasOwn(values, name))
+    .map((name) => `ALTER SYSTEM RESET ${name}`);
+
+const reloadOf = (server: ServerState, values: Values): readonly string[] => [
+  ...resetsOf(server, values),
+  'SELECT pg_reload_conf()',
+  // A worker that waits for a lost primary sees no reload, and the promotion would wait for it.
+  ...(server.slotState.receivesBySlot && !values['sync_replication_slots'] ? [endWorker] : []),
+];
+
+/** The file and the statements with which one step gives a running server these values. */
+export const settingChange = (pass: Pass, server: ServerState, values: Values) => {
+  const { role: path, target } = memberPlacesOf(pass.input);
+  return {
+    target,
+    file: { path, mode: 0o640, owner: account, group: account, content: [roleFileOf(pass, values).text] },
+    statements: reloadOf(server, values).map((statement) => [statement]),
+  };
+};
+
+/** Empty once the server runs with these values. One that takes no connections yet is reloaded by a signal. */
+export const settingSteps = (pass: Pass, values: Values, because: string): readonly DoWant[] => {
+  const { stage, input, observed } = pass;
+  const { text, fingerprint } = roleFileOf(pass, values);
   const writing =
     memberDiskOf(observed)?.roleText === text
       ? []
@@ -109,11 +138,6 @@ export const settingSteps = (pass: Pass, values: Values, because: string): reado
       noteStep(pass, notes, because),
     ];
   }
-  const resets = server.overridden
-    .filter((name) => roleSettings.includes(name) || Object.hasOwn(values, name))
-    .map((name) => `ALTER SYSTEM RESET ${name}`);
-  if (server.roleLoaded === fingerprint && writing.length + resets.length === 0) return [];
-  // A worker that waits for a lost primary sees no reload, and the promotion would wait for it.
-  const ending = server.slotState.receivesBySlot && !values['sync_replication_slots'] ? [endWorker] : [];
-  return [...writing, sqlStep(pass, 'reload', [...resets, 'SELECT pg_reload_conf()', ...ending], because)];
+  if (server.roleLoaded === fingerprint && writing.length + resetsOf(server, values).length === 0) return [];
+  return [...writing, sqlStep(pass, 'reload', reloadOf(server, values), because)];
 };

@@ -29,10 +29,7 @@ export const sqlStep = (
   subject: string,
   statements: readonly (string | Text)[],
   because: string,
-  {
-    replies,
-    ...limits
-  }: Pick<StepKinds['sql.run'], 'notAfter' | 'attemptMs'> & Pick<SqlTarget, 'replies'> = {},
+  { replies, ...limits }: Pick<StepKinds['sql.run'], 'attemptMs'> & Pick<SqlTarget, 'replies'> = {},
 ): DoWant =>
   doStep(stage, subject, {
     kind: 'sql.run',

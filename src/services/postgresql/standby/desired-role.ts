@@ -2,7 +2,7 @@
 
 import type { Want } from '../../../model/want.ts';
 import type { RoleDecision } from '../../../protocol/terms/types.ts';
-import { noteActivation, withLease } from '../../common/replication/activation.ts';
+import { activate, noteActivation } from '../../common/replication/activation.ts';
 import type { ReplicationDriver } from '../../common/replication/driver.ts';
 import { resigningNote } from '../../common/replication/notes.ts';
 import { refuse } from '../../common/wants.ts';
@@ -12,7 +12,7 @@ import { leadSetting } from '../cluster/places.ts';
 import { isFurther } from '../cluster/position.ts';
 import type { Context, Present } from '../cluster/present.ts';
 import { isStandbyCluster, reportBy } from '../cluster/reports.ts';
-import { receivingFrom, settingSteps } from '../cluster/role-settings.ts';
+import { receivingFrom, settingChange, settingSteps } from '../cluster/role-settings.ts';
 import { noteStep, untilServer } from '../cluster/steps.ts';
 import { candidatesIn, isPhysical, sourceConninfo } from './link.ts';
 
@@ -78,10 +78,10 @@ export const standbyDriver = (context: Context): Partial<ReplicationDriver> => {
   const { input, facts, server, role } = context;
   const mark = { [leadSetting]: server.leads ?? server.executed };
   const open: ReplicationDriver['open'] = (decision) =>
-    withLease(facts, role, decision, () => [
-      ...settingSteps(context, mark, decision.because),
-      untilServer(context, 'it leads the standby', decision.because),
-    ]);
+    activate(facts, role, decision, {
+      ...settingChange(context, server, mark),
+      until: untilServer(context, 'it leads the standby', decision.because),
+    });
   if (server.leads === undefined) return isStandbyCluster(facts) ? { open } : {};
   return {
     close: ({ because }) => drainWants(context, because),

@@ -49,7 +49,7 @@ describe("the successor's agent", () => {
     ['has claimed', 'after:mysql/role/store.create/writer/*'],
     ['has heard a majority', 'after:mysql/effects/state.note/majority'],
     ['has written that it opens', 'after:mysql/role/store.create/opened/*'],
-    ['has opened', 'after:mysql/role/sql.run/open'],
+    ['has opened', 'after:mysql/role/server.activate/open'],
   ] as const;
 
   it.each(points)(
@@ -70,7 +70,7 @@ describe("the successor's agent", () => {
   it('hangs just before the activation: it is killed in time, and the failover completes', async () => {
     const loss = await losses.begin();
     const { cluster, others, load } = loss;
-    const point = 'before:mysql/role/sql.run/open';
+    const point = 'before:mysql/role/server.activate/open';
     for (const host of others) await strikeAt(host, [`stop@${point}`]);
     await hang(loss);
     await load.untilAcknowledged(Date.now() + 1_000, cluster.hosts, twoFailoversMs);

@@ -58,7 +58,7 @@ describe('the stage of a role', () => {
   it('makes the server writable only after noting the activation', () => {
     expect(role(living('i-1'), by.observed())).toEqual([
       'mysql/role/state.note/opening-opening',
-      'mysql/role/sql.run/open',
+      'mysql/role/server.activate/open',
       'wait until the server is writable',
     ]);
   });
@@ -66,7 +66,7 @@ describe('the stage of a role', () => {
   it('waits for a replica from the first write on, where durability says so', () => {
     const [, stage] = stagesOf(besideSemiSync(), by.observed(), { durability: 'semi-sync' });
     const runs = stage.wants.flatMap((w) =>
-      w.kind === 'do' && w.step.kind === 'sql.run' ? w.step.statements : [],
+      w.kind === 'do' && 'statements' in w.step ? w.step.statements : [],
     );
     expect(runs.slice(-2)).toEqual([
       ['SET GLOBAL rpl_semi_sync_master_enabled = 1'],
@@ -81,9 +81,9 @@ describe('the stage of a role', () => {
       const [, stage] = stagesOf(living('i-1', { state: stateWith({ notes }) }), observed, {
         durability: 'semi-sync',
       });
-      return stage.wants.flatMap((w) => (w.kind === 'do' && w.step.kind === 'sql.run' ? [w.step.id] : []));
+      return stage.wants.flatMap((w) => (w.kind === 'do' && 'statements' in w.step ? [w.step.id] : []));
     };
-    expect(runsOf(true)).toEqual(['mysql/role/sql.run/open']);
+    expect(runsOf(true)).toEqual(['mysql/role/server.activate/open']);
     expect(runsOf(false)).toEqual(['mysql/role/sql.run/accounts']);
   });
 

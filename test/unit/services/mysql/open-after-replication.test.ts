@@ -43,7 +43,7 @@ describe('a successor that applied all', () => {
   ] as const)('on %s is reset before it becomes writable', (dialect, statements) => {
     const list = wants({ received: 'applied', sql: 'running' }, dialect);
     expect(told(list)[0]).toBe('mysql/role/state.note/opening-opening');
-    expect(told(list).slice(1, 3)).toEqual(['mysql/role/sql.run/prepare', 'mysql/role/sql.run/open']);
+    expect(told(list).slice(1, 3)).toEqual(['mysql/role/sql.run/prepare', 'mysql/role/server.activate/open']);
     expect(statementsOf(list, '/prepare')).toEqual(statements);
   });
 });
@@ -109,7 +109,7 @@ describe('a successor that did not', () => {
   });
 
   it('is not made writable while that is unknown', () => {
-    expect(told(wants({ received: 'unknown' }))).not.toContain('mysql/role/sql.run/open');
+    expect(told(wants({ received: 'unknown' }))).not.toContain('mysql/role/server.activate/open');
   });
 });
 

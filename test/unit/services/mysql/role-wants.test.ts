@@ -80,7 +80,7 @@ describe('the recorded primary', () => {
 
   it('becomes writable again after each start of the server, which boots read-only', () => {
     const list = wants(living('i-1', { state: notedAs('open', 'start-0') }), by.observed());
-    expect(told(list)).toContain('mysql/role/sql.run/open');
+    expect(told(list)).toContain('mysql/role/server.activate/open');
   });
 
   it('that another party made read-only stays so, and needs an operator', () => {
@@ -159,7 +159,10 @@ describe('semi-synchronous replication', () => {
 
   it('is switched on before the first write', () => {
     const list = wants(besideSemiSync(), by.observed(), semi);
-    expect(told(list).slice(1, 3)).toEqual(['mysql/role/sql.run/semi-sync', 'mysql/role/sql.run/open']);
+    expect(told(list).slice(1, 3)).toEqual([
+      'mysql/role/sql.run/semi-sync',
+      'mysql/role/server.activate/open',
+    ]);
     expect(statementsOf(list, 'semi-sync')).toEqual(switchedOn);
   });
 

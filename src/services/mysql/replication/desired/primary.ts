@@ -10,7 +10,7 @@ import { activationOf, beganWithData, highestClaim } from '../../../../protocol/
 import { originOf } from '../../../../protocol/terms/origin.ts';
 import { freshServer } from '../../../../protocol/terms/server-report.ts';
 import type { RoleDecision } from '../../../../protocol/terms/types.ts';
-import { noteActivation, withLease } from '../../../common/replication/activation.ts';
+import { activate, noteActivation } from '../../../common/replication/activation.ts';
 import { accountRules } from '../../accounts/rules.ts';
 import { userStatements } from '../../accounts/statements.ts';
 import { outdatedAccounts } from '../../accounts/wanted.ts';
@@ -121,16 +121,20 @@ export const activationWants = (context: RoleContext, decision: ActivationDecisi
       ? []
       : [sql(stage, 'prepare', socket, dialect.resetReplication, because)];
   const empty = replicasToFill(context);
-  return withLease(context.facts, present.role, decision, (deadline) => [
+  // Steps of their own, so that their duration cannot push the activation past the end of the lease.
+  const before = [
     ...unfence(context),
     ...reset,
     ...beforeWaiting(context),
     ...(empty.length === 0 ? [] : [forReplicas('a replica has the data', empty, noReplica)]),
     ...primaryWaitingWants(context),
-    // A step of its own, so that the others' duration cannot push the activation past the end of the lease.
-    notAfter(sql(stage, 'open', socket, dialect.makeWritable, because), deadline),
-    waitFor('local', 'the server is writable', [dialect.unit], because),
-  ]);
+  ];
+  return activate(context.facts, present.role, decision, {
+    before,
+    target: { socket },
+    statements: dialect.makeWritable,
+    until: waitFor('local', 'the server is writable', [dialect.unit], because),
+  });
 };
 
 /**

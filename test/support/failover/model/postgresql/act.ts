@@ -49,18 +49,22 @@ const note = (world: PostgresqlWorld, node: Node, { notes }: StepOf<'state.note'
   if (node.server.open && node.db.epoch !== opening.epoch) world.opened(node, opening.epoch);
 };
 
-const query = (
+const query = (world: PostgresqlWorld, node: Node, { statements }: StepOf<'sql.run'>): void => {
+  const text = statements.join();
+  if (text.includes('pg_reload_conf')) reload(world, node);
+  else if (text !== 'CHECKPOINT') throw new Error(`the model does not know ${text}`);
+  else if (node.server.open) append(node);
+};
+
+const promote = (
   world: PostgresqlWorld,
   node: Node,
   { facts }: Pass,
-  { statements, notAfter = 0, because }: StepOf<'sql.run'>,
+  { notAfter, because }: StepOf<'server.activate'>,
 ): void => {
-  const text = statements.join();
   const { server, disk } = node;
-  if (text.includes('pg_reload_conf')) reload(world, node);
-  else if (!/pg_promote|CHECKPOINT/.test(text)) throw new Error(`the model does not know ${text}`);
-  else if (server.open) append(node);
-  else if (text.includes('pg_promote'))
+  if (server.open) append(node);
+  else
     carryOut(world, node, { kind: 'open', epoch: disk.note?.epoch ?? 0, notAfter, because }, facts.at.mono);
 };
 
@@ -80,7 +84,10 @@ const run = (world: PostgresqlWorld, node: Node, pass: Pass, step: Step): void =
       write(node, pass, step.path);
       break;
     case 'sql.run':
-      query(world, node, pass, step);
+      query(world, node, step);
+      break;
+    case 'server.activate':
+      promote(world, node, pass, step);
       break;
     case 'server.close':
       if (!pg.isUnpromoted && step.start === `s${server.start}`) shutDown(world, node);
@@ -117,7 +124,7 @@ export const act = (world: PostgresqlWorld, node: Node, seen: RoleInput, pass: P
   for (const stage of Object.values(roleWants(pass, present))) {
     world.onWants?.(node, stage);
     for (const want of stage) {
-      if (want.kind !== 'do' || (want.step.kind === 'sql.run' && !node.server.up)) break;
+      if (want.kind !== 'do' || ('statements' in want.step && !node.server.up)) break;
       run(world, node, pass, want.step);
     }
   }

@@ -146,7 +146,9 @@ describe('data that names another cluster inside', () => {
 
   it('is this cluster’s when both names agree', () => {
     const server = by.server('i-1', { identity: { cluster: 'orders', incarnation: 'inc-1' } });
-    expect(told(wants(living('i-1'), by.observed('i-1', { server })))).toContain('mysql/role/sql.run/open');
+    expect(told(wants(living('i-1'), by.observed('i-1', { server })))).toContain(
+      'mysql/role/server.activate/open',
+    );
   });
 });
 

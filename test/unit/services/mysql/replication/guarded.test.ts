@@ -196,9 +196,11 @@ describe('an activation', () => {
   });
 
   it('happens on a lease that is held for this epoch and start, and lasts', () => {
-    expect(told(wants(held, noted('opening')))).toContain('mysql/role/sql.run/open');
+    expect(told(wants(held, noted('opening')))).toContain('mysql/role/server.activate/open');
     for (const other of [{ epoch: 2 }, { start: 'start-0' }, { end: by.now.mono + 999 }])
-      expect(told(wants({ ...held, ...other }, noted('opening')))).not.toContain('mysql/role/sql.run/open');
+      expect(told(wants({ ...held, ...other }, noted('opening')))).not.toContain(
+        'mysql/role/server.activate/open',
+      );
   });
 
   it('starts before the lease or the decision expires', () => {
@@ -222,12 +224,12 @@ describe('an activation', () => {
 
   it('needs no daemon where there is one voter: nobody else can be made the primary', () => {
     const list = wants(undefined, stateWith(), by.votersEntry(['i-1']));
-    expect(told(list)).toContain('mysql/role/sql.run/open');
+    expect(told(list)).toContain('mysql/role/server.activate/open');
     const proof = by.now.mono + defaultTerms.leaseMs;
     expect(stepOf(list, '/open')).toMatchObject({ notAfter: proof });
   });
 
   it('happens again for the same start after the agent itself fenced it', () => {
-    expect(told(wants(held, noted('closed')))).toContain('mysql/role/sql.run/open');
+    expect(told(wants(held, noted('closed')))).toContain('mysql/role/server.activate/open');
   });
 });

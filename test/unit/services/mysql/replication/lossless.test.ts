@@ -200,7 +200,10 @@ describe('the primary', () => {
 
   it('waits for replicas, without a time-out, before it becomes writable', () => {
     const facts = living('i-1', { roles });
-    expect(steps(facts).slice(0, 2)).toEqual(['mysql/role/sql.run/semi-sync', 'mysql/role/sql.run/open']);
+    expect(steps(facts).slice(0, 2)).toEqual([
+      'mysql/role/sql.run/semi-sync',
+      'mysql/role/server.activate/open',
+    ]);
     expect(statementsOf(roleWants(facts, closed({ identity })), 'semi-sync')).toContain(
       'SET GLOBAL rpl_semi_sync_master_timeout = 3155760000000',
     );
