@@ -172,6 +172,7 @@ close_after_lease() {
   local grace=700
   unset NODE_OPTIONS NODE_PATH NODE_EXTRA_CA_CERTS
   read_lease "$run/lease" || return 0
+  [[ $guarded != *'"mayLapse":true'* ]] || grace=3000
   # The lease stays until an agent runs. A second run must not kill a server that the first has made read-only.
   [[ ! -e $run/lease-ended ]] || read -r fenced <"$run/lease-ended"
   [[ $fenced != "$start $end" ]] || return 0

@@ -7,10 +7,12 @@
  */
 
 import { once } from 'node:events';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { serverKiller } from './guard/fence/kill.ts';
 import { type FencePorts, type FenceResult, fenceServer } from './guard/fence/server.ts';
 import { sqlFence } from './guard/fence/sql.ts';
 import { withStopFence } from './guard/fence/stop.ts';
+import { systemGate } from './guard/gate/system.ts';
 import { tmpfsLease } from './guard/lease-file/tmpfs.ts';
 import { systemClock } from './host/clock/system.ts';
 import { markFenced } from './host/events/fence-marks.ts';
@@ -19,7 +21,7 @@ import { mysql2Sql } from './host/sql/mysql2.ts';
 import { systemdUnits } from './host/units/systemd.ts';
 import { enforcement, type Guarded } from './model/lease.ts';
 import { runtimeDirectory } from './model/places.ts';
-import { unrenewed } from './protocol/lease/terms.ts';
+import { fenceTime, unrenewed } from './protocol/lease/terms.ts';
 
 /** Deadlines before a stop, ms: for the semi-sync query, and for fencing. Generous, because a kill costs a crash recovery. */
 const askMs = 2_000;
@@ -37,7 +39,10 @@ const fenceBeforeStop = async (guarded: Guarded, ports: FencePorts): Promise<Fen
 };
 
 /** The deadline for fencing, ms. The launcher kills the server at the end of the grace, whatever this program does. */
-const fenceMs = enforcement.graceMs;
+const fenceMs = ({ mayLapse }: Guarded): number => (mayLapse ? enforcement.fenceMs : enforcement.graceMs);
+/** Lifting the gate takes no longer than this from the lease's end, so that the answer comes within the grace; ms. */
+const answerMs = ({ mayLapse }: Guarded): number =>
+  (mayLapse ? enforcement.lapsing : enforcement).graceMs - 150;
 const warmUpMs = 1_400;
 
 type Answer = readonly [code: 0 | 1, line: string];
@@ -66,7 +71,8 @@ const fenceExpired = async (): Promise<Answer> => {
   const { guarded, end } = lease;
   const { service, epoch, start, note } = guarded;
   // Only an agent's renewal counts here: after that of hostkeel.renew.service, nothing else would fence the server.
-  if (since.mono < end) return [0, `${service} stays writable: its lease for epoch ${epoch} was renewed`];
+  if (since.mono < fenceTime(end, guarded))
+    return [0, `${service} stays writable: its lease for epoch ${epoch} was renewed`];
   const processes = systemProcesses();
   const units = systemdUnits(processes, clock);
   const ports = {
@@ -78,12 +84,18 @@ const fenceExpired = async (): Promise<Answer> => {
       markFenced(runtime, guarded, { by: 'kill', cause: 'unattended' }),
     ),
   };
-  const { by, because, ms, wasOpen } = await fenceServer(guarded, ports, fenceMs);
+  // The agent's chain, because that agent is gone.
+  const gate = systemGate('agent', { clock, processes });
+  const ended = gate.shut({ ...guarded, open: true });
+  if (guarded.mayLapse) await ended;
+  const { by, because, ms, wasOpen } = await fenceServer(guarded, ports, fenceMs(guarded));
   const why = unrenewed(Math.max(0, since.mono - Math.max(end, file.renewal()?.end ?? 0)));
   if (by === 'nothing') return [1, `${service} could not be fenced: ${because}; ${why}`];
   // The agent may reactivate only a server that it fenced, not one that an operator had made read-only.
   if (by === 'read_only' && wasOpen)
     file.leaveClosed({ epoch, start, note, since: since.wall, because: why });
+  const lifted = gate.lift(() => file.read()?.end === end);
+  await Promise.race([lifted, sleep(Math.max(0, since.mono + answerMs(guarded) - clock.now().mono))]);
   const how = because === '' ? by : `${by} (${because})`;
   return [0, `${service} was fenced in ${ms} ms by ${how}: ${why}`];
 };

@@ -1,6 +1,7 @@
-/** The keeper of the lease (guard/keeper/keeper.ts). The agent starts it with the runtime directory, and it ends with its standard input. */
+/** The keeper of the lease (guard/keeper/keeper.ts). The agent starts it with the runtime directory, and systemd ends it with the agent. */
 
 import { createInterface } from 'node:readline';
+import { systemGate } from './guard/gate/system.ts';
 import { Keeper } from './guard/keeper/keeper.ts';
 import { decodeMandate } from './guard/keeper/mandate-line.ts';
 import { tmpfsLease } from './guard/lease-file/tmpfs.ts';
@@ -11,6 +12,7 @@ import { markFenced } from './host/events/fence-marks.ts';
 import { createHttp } from './host/http/node.ts';
 import { notifier, watchdogLine } from './host/native/notify.ts';
 import { runAside } from './host/processes/companion.ts';
+import { systemProcesses } from './host/processes/system.ts';
 import { killStart } from './host/units/kill-start.ts';
 import { runtimeDirectory } from './model/places.ts';
 import type { SecretBundle } from './model/secret.ts';
@@ -25,6 +27,7 @@ let key: SecretBundle | undefined;
 const keeper = new Keeper({
   clock,
   file: tmpfsLease(runtime),
+  gate: systemGate('keeper', { clock, processes: systemProcesses() }),
   prove: ({ epoch }, { port, ...electorate }) =>
     renewalFromOthers({ ...electorate, epoch, key }, createHttpPeers({ ...client, port })),
   kill: (guarded) => {
@@ -37,6 +40,9 @@ const keeper = new Keeper({
   // In the form of the agent's warnings.
   say: (msg) => process.stderr.write(`${JSON.stringify({ level: 40, time: clock.now().wall, msg })}\n`),
 });
+
+/** How long it outlives its agent where systemd is stalled, ms. By then it has killed the server. */
+const abandonedMs = 30_000;
 
 let timer: NodeJS.Timeout | undefined;
 const look = (): void => {
@@ -54,4 +60,5 @@ for await (const line of createInterface({ input: process.stdin })) {
   keeper.take(told.mandate);
   look();
 }
-process.exit(0);
+keeper.abandon();
+setTimeout(() => process.exit(0), abandonedMs);

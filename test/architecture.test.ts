@@ -303,7 +303,7 @@ describe('architecture', () => {
         'services/',
         'protocol/',
         'operations/',
-        'guard/(?!guard.ts|fence/(kill|stop).ts|keeper/mandate-line)',
+        'guard/(?!guard.ts|fence/(kill|stop).ts|keeper/mandate-line|gate/system)',
         'cluster/',
       ),
       ...reports(),

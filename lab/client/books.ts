@@ -1,4 +1,5 @@
 /** The clients' notes against what the servers have. Pure, so that planted faults show that each would be seen. */
+import { killTime } from '../../src/protocol/lease/terms.ts';
 import { type Idle, isAcknowledged, type Outcome, type Read, type Row } from './row.ts';
 
 export interface Notes {
@@ -35,7 +36,7 @@ export interface Books {
   readonly unequal: readonly { readonly host: string; readonly lacks: number[]; readonly extra: number[] }[];
   /** Pairs of servers that acknowledged rows at the same time. */
   readonly together: readonly string[];
-  /** The server that still had its idle connection when another one acknowledged a row. */
+  /** The server that still had its idle connection when another one had acknowledged rows for longer than a lease may lapse. */
   readonly leftBehind: string | undefined;
 }
 
@@ -67,10 +68,14 @@ const besides = (ofConnection: readonly Row[], all: readonly Row[]): readonly st
   return other === undefined ? [] : [[first.host, other.host].toSorted().join(' and ')];
 };
 
+/** The idle client uses the Unix socket, which passes no gate. So only the fence ends it. */
+const lapseMs = killTime(0, { mayLapse: true });
+
 const leftBehindOf = (idle: Idle | undefined, acknowledged: readonly Row[]): string | undefined => {
   if (idle === undefined) return undefined;
   const { host, disconnectedAt = Number.POSITIVE_INFINITY } = idle;
-  return acknowledged.some((row) => row.host !== host && row.at < disconnectedAt) ? host : undefined;
+  const elsewhere = acknowledged.filter((row) => row.host !== host && row.at < disconnectedAt);
+  return elsewhere.some(({ at }) => at > (elsewhere[0]?.at ?? at) + lapseMs) ? host : undefined;
 };
 
 export const unequalOf = (primary: Stock, replicas: readonly Stock[]): Books['unequal'] =>

@@ -5,6 +5,7 @@ import type { Overview } from '../../src/model/overview.ts';
 import type { StatusReport } from '../../src/status/reports/status.ts';
 import type { ExecResult, Host } from '../bed/index.ts';
 import { driverOf, writableQuery } from '../database/index.ts';
+import { knock, shutCode } from '../watch/shut.ts';
 import { sql } from './sql.ts';
 
 export { sql };
@@ -97,14 +98,17 @@ export const untilSettled = (hosts: readonly Host[], timeoutMs = 240_000): Promi
     timeoutMs,
   );
 
-/** Hosts whose server takes writes: exactly one in a healthy cluster. */
+/** Whether the host's kernel keeps all clients from its server. */
+export const isShut = async (host: Host): Promise<boolean> => (await host.exec(knock(2))).code === shutCode;
+
+/** Hosts whose server takes writes: exactly one in a healthy cluster. Beside another, one that no client reaches does not count. */
 export const writableHostsOf = async (hosts: readonly Host[]): Promise<readonly string[]> => {
   const open = await Promise.all(
-    hosts.map(async (h) =>
-      (await sql(h, writableQuery(driverOf(h))).catch(() => '')) === '1' ? [h.name] : [],
-    ),
+    hosts.map(async (h) => ((await sql(h, writableQuery(driverOf(h))).catch(() => '')) === '1' ? [h] : [])),
   );
-  return open.flat();
+  const writable = open.flat();
+  const shut = writable.length > 1 ? await Promise.all(writable.map(isShut)) : [];
+  return writable.filter((_, at) => !shut[at]).map(({ name }) => name);
 };
 
 /** Retries until `agent …` exits with this code and prints this. Returns its whole output. */

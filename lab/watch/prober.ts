@@ -1,4 +1,6 @@
 /** The watcher's process in a bed's network: polls every host and writes one JSON line per sample. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { flushCompileCache } from 'node:module';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { attachBed, type Host } from '../bed/index.ts';
@@ -6,6 +8,7 @@ import { driverOf } from '../database/index.ts';
 import { primaryProbe } from './primary-probe.ts';
 import { raftProbe } from './raft-probe.ts';
 import {
+  closed,
   defaultIntervalMs,
   mono,
   off,
@@ -17,6 +20,7 @@ import {
   type Target,
   type WatchOptions,
 } from './sample.ts';
+import { knock, shutCode } from './shut.ts';
 import { SqlProbe } from './sql-probe.ts';
 
 /** argv: the bed's name, JSON of `WatchOptions`. Environment: WATCH_AUTH, user:password of Orchestrator's API. */
@@ -57,12 +61,32 @@ interface Probe {
   look(pid: number): Promise<SampleResult>;
 }
 
+/** The hosts whose servers were writable at their last answer. */
+const writable = new Set<string>();
+
+/** A server whose lease has lapsed stays writable for a while, and no client reaches it. That is tried only while two are writable. */
+const asClient = (host: Host, probe: Probe): Probe => ({
+  async look(pid) {
+    const isBeside = [...writable].some((name) => name !== host.name);
+    const found = await probe.look(pid);
+    if (found.readOnly === false) writable.add(host.name);
+    else if (found.state !== 'late') writable.delete(host.name);
+    if (found.readOnly !== false || !isBeside) return found;
+    const [code] = await once(
+      spawn('nsenter', [`--net=/proc/${pid}/ns/net`, ...knock(0.3)], { stdio: 'ignore' }),
+      'exit',
+    );
+    return code === shutCode ? closed('no client gets through') : found;
+  },
+});
+
 const follow = async (host: Host, target: Target, probe: Probe, everyMs: number): Promise<never> => {
   const leader = presence(host);
   for (;;) {
     const asked = mono();
     const found = await probeTarget(leader, (pid) => probe.look(pid));
     const answered = mono();
+    if (target === 'sql' && found === off) writable.delete(host.name);
     write({ host: host.name, target, asked, answered, ...found });
     await sleep(Math.max(0, everyMs - (answered - asked)));
   }
@@ -85,7 +109,7 @@ flushCompileCache();
 
 const members = attachBed(name).hosts.filter((host) => host.name !== outsideHost);
 const watched = members.flatMap((host) => [
-  follow(host, 'sql', new SqlProbe(driverOf(host)), intervalMs),
+  follow(host, 'sql', asClient(host, new SqlProbe(driverOf(host))), intervalMs),
   ...(raft
     ? [follow(host, 'raft', raftProbe(host.address, auth), Math.max(intervalMs, raftIntervalMs))]
     : []),

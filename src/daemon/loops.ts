@@ -100,7 +100,7 @@ export const runLoops = async (
   );
   try {
     // A cycle begins by loading AWS's clients, which an inherited lease has no time for. It also reports a failed assembly.
-    if (guard.view.kind === 'held')
+    if (guard.view.kind === 'held' || guard.mayLapse)
       await parts.assemble?.(signal).then(
         () => guard.renew(),
         () => undefined,

@@ -194,7 +194,10 @@ export const runDaemon = async (deps: DaemonDeps, signal: AbortSignal): Promise<
     leaseChanged: () => supervision.leaseChanged(),
     resigned: (epoch) => disk.objection(epoch),
   });
-  supervision.watch(() => guard.killAt);
+  supervision.watch(
+    () => guard.killAt,
+    () => guard.mayLapse,
+  );
   const configuration = new Reloads({ ...deps, events, board, supervision, wakeups, signal });
   const readAgain = (): void => configuration.hangup();
   // Register before anybody can see that the daemon runs: an unhandled SIGHUP would end it.

@@ -1,8 +1,8 @@
 /**
  * Keeps the lease of this host's writable server (the fencing and lease rules in docs/internals/protocol.md). Every P it renews
- * the lease, by confirming that no higher epoch exists. It fences the server when the lease expires or a higher epoch is known.
- * Invariants: a lease ends L after an instant before its renewal was requested. It is written to the runtime directory before the
- * server becomes writable. A new agent inherits the expiry that it finds; only a renewal extends it.
+ * the lease, by confirming that no higher epoch exists. It fences the server when the lease is over or a higher epoch is known.
+ * Invariants: a lease ends L after an instant before its renewal was requested. It is in the kernel's gate and in the runtime directory
+ * before the server becomes writable. A new agent inherits the expiry that it finds; only a renewal extends it.
  */
 
 import { Wakeups } from '../host/clock/wakeups.ts';
@@ -11,13 +11,16 @@ import {
   type Guarded,
   type GuardedView,
   type LeaseRecord,
+  type LeaseState,
   type LeaseTerms,
   type LeaseView,
 } from '../model/lease.ts';
 import type { Serving } from '../model/verdict.ts';
 import type { RenewalResult } from '../protocol/lease/decide.ts';
-import { leaseEnd } from '../protocol/lease/terms.ts';
+import { fenceTime, leaseEnd } from '../protocol/lease/terms.ts';
 import { Fencer, type FencerDeps } from './fence/fencer.ts';
+import type { KeptGate } from './gate/kept-gate.ts';
+import type { Timer } from './gate/port.ts';
 import { HeldLease, isSameActivation, type Lease } from './held-lease.ts';
 import type { LeaseFile } from './lease-file/port.ts';
 import type { WritableWatch } from './writable-watch.ts';
@@ -36,6 +39,7 @@ export interface GuardDeps extends FencerDeps {
   readonly terms: LeaseTerms;
   readonly pid: number;
   readonly file: LeaseFile;
+  readonly gate: KeptGate;
   /** Undefined before the first pass. */
   readonly present: () => LatestPass | undefined;
   readonly leaseChanged: () => void;
@@ -54,6 +58,9 @@ const checkMs = 200;
 /** A takeover or an operator made the server writable. Its agent has a short, fixed time to claim, and serves no clients. */
 const unclaimed = 'it was made writable without holding an epoch';
 
+const withoutGate = (fault: string): string =>
+  `its epoch's terms need the kernel to end the lease, but ${fault}`;
+
 const seconds = (ms: number): string => `${(ms / 1_000).toFixed(1)} s`;
 
 export class Guard {
@@ -68,22 +75,37 @@ export class Guard {
   #missing = 'the lease has not been renewed yet';
   /** The voters would renew the lease, but this host must not hold one. */
   #isWithheld = false;
+  /** The lease with which the gate was written in this round. */
+  #written: Lease | undefined;
   #longestPauseMs = 0;
 
   constructor(deps: GuardDeps) {
     this.#deps = deps;
     this.#lease = new HeldLease(deps.file, deps.pid, deps.leaseChanged);
-    this.#fencer = new Fencer(deps);
+    this.#fencer = new Fencer({
+      ...deps,
+      fenceServer: async (guarded, withinMs) => {
+        const ended = deps.gate.shut(guarded);
+        if (guarded.mayLapse) await ended;
+        return deps.fenceServer(guarded, withinMs);
+      },
+    });
     this.#checks = new Wakeups(deps.clock);
     this.#renewals = new Wakeups(deps.clock);
   }
 
   get view(): LeaseView {
+    return { ...this.#state(), ...this.#deps.gate.view };
+  }
+
+  #state(): LeaseState {
     const lease = this.#held();
     if (lease !== undefined) {
       const { guarded, end, because } = lease;
       return { kind: 'held', epoch: guarded.epoch, start: guarded.start, end, because };
     }
+    if (this.mayLapse && (this.remainingMs ?? 0) <= 0 && this.#fencer.running === undefined)
+      return { kind: 'closed', because: `its lease has lapsed, so its clients wait: ${this.#missing}` };
     const { since, because } = this.#fencer.closed ?? {};
     const isUnclaimed = this.#lease.now?.guarded.until !== undefined;
     if (since === undefined) return { kind: 'none', because: isUnclaimed ? unclaimed : this.#missing };
@@ -101,6 +123,11 @@ export class Guard {
   get killAt(): number | undefined {
     this.#lease.renewed();
     return this.#lease.killAt;
+  }
+
+  /** Whether the end of the present lease is only a pause at first. */
+  get mayLapse(): boolean {
+    return this.#lease.now?.guarded.mayLapse === true;
   }
 
   get lastPoll(): WritableWatch['lastPoll'] {
@@ -169,19 +196,33 @@ export class Guard {
     while (!signal.aborted) {
       const started = clock.now().mono;
       await this.renew();
+      this.#repairGate();
       this.#tellKeeper();
       await this.#renewals.wait(Math.max(0, terms.pollMs - (clock.now().mono - started)), signal);
     }
   }
 
-  #tellKeeper(): void {
+  /** A reload of the firewall removes the gate, so it is written in each round, also without a renewal. */
+  #repairGate(): void {
+    const lease = this.#lease.now;
+    if (lease !== undefined && lease !== this.#written && this.#fencer.running === undefined)
+      this.#deps.gate.write(lease.guarded, lease.end);
+    this.#written = undefined;
+  }
+
+  /** Whether the lease is to go on. */
+  #isWanted(): boolean {
     const target = this.#target;
-    const isWanted =
+    return (
       target !== undefined &&
       !this.#isWithheld &&
       this.#fencer.running === undefined &&
-      this.#deps.probe.stalled(target) === undefined;
-    this.#deps.tellKeeper(this.#lease.own, isWanted);
+      this.#deps.probe.stalled(target) === undefined
+    );
+  }
+
+  #tellKeeper(): void {
+    this.#deps.tellKeeper(this.#lease.own, this.#isWanted());
   }
 
   /** Takes in what the newest pass saw, and fences a server that has no valid lease. */
@@ -192,13 +233,26 @@ export class Guard {
     const lease = this.#lease.renewed();
     const because = lease && this.#whyFence(lease);
     if (lease !== undefined && because !== undefined) this.#fence(this.#target ?? lease.guarded, because);
+    else if (lease?.guarded.gate === undefined) this.#liftGate();
+  }
+
+  /** Before the first pass, a rule that this agent has not written may still belong to a writable server. */
+  #liftGate(): void {
+    const { gate } = this.#deps;
+    if (this.#hasSeenPass) gate.look();
+    void gate.lift();
   }
 
   /** Why the server must be fenced now; undefined if it may stay writable. */
   #whyFence({ guarded, end }: Lease): string | undefined {
-    const { clock, probe } = this.#deps;
-    const over = clock.now().mono - end;
+    const { clock, probe, gate, terms } = this.#deps;
+    const now = clock.now().mono;
+    const over = now - end;
+    const { gateFault } = gate.view;
+    // The successor allows no time for a fence, so it has to be over when the lease ends.
+    if (guarded.needsGate && gateFault !== undefined && over >= -terms.closeMs) return withoutGate(gateFault);
     if (over < 0) return probe.stalled(guarded);
+    if (now < fenceTime(end, guarded) && this.#isWanted()) return undefined;
     return guarded.until === undefined
       ? `its lease expired ${seconds(over)} ago, because ${this.#missing}`
       : `${unclaimed}, and its time to claim one ran out ${seconds(over)} ago`;
@@ -206,16 +260,18 @@ export class Guard {
 
   /** Requests one renewal. t0 is now, so a renewal never counts from before a pause. */
   async renew(): Promise<void> {
-    const { clock, probe, prove, terms } = this.#deps;
+    const { clock, probe, prove, terms, gate } = this.#deps;
     const asked = this.#target;
     if (asked === undefined || asked.until !== undefined || this.#fencer.running !== undefined) return;
+    const t0 = clock.now().mono;
+    const timer = gate.start(asked, terms.leaseMs);
+    const fault = asked.needsGate && gate.view.gateFault;
     // A voter that is asked counts the fence wait from then.
-    const objection = probe.stalled(asked);
+    const objection = probe.stalled(asked) ?? (fault && withoutGate(fault));
     if (objection !== undefined) {
       this.#missing = objection;
       return;
     }
-    const t0 = clock.now().mono;
     const renewal = await prove(asked);
     const target = this.#target;
     if (target?.epoch !== asked.epoch || this.#fencer.running !== undefined) return;
@@ -227,19 +283,28 @@ export class Guard {
       return;
     }
     const end = leaseEnd(t0, terms);
-    if (end > clock.now().mono) this.#grant({ guarded: target, end, because: renewal.because });
+    if (end > clock.now().mono) this.#grant({ guarded: target, end, because: renewal.because }, timer);
   }
 
-  #grant(lease: Lease): void {
-    const { wake, log } = this.#deps;
+  #grant(lease: Lease, timer: Timer | undefined): void {
+    const { wake, log, gate, clock } = this.#deps;
     const { service, epoch } = lease.guarded;
-    const isFirst = this.#lease.now === undefined;
-    const problem = this.#lease.set(lease);
+    const before = this.#lease.renewed();
+    const isFirst = before === undefined;
+    const problem = gate.write(lease.guarded, lease.end, timer)
+      ? this.#lease.set(lease)
+      : withoutGate(gate.view.gateFault ?? '');
     if (problem !== undefined) {
       this.#missing = problem;
       return;
     }
+    this.#written = lease;
     this.#fencer.forget();
+    const lapsedMs = before?.guarded.mayLapse ? clock.now().mono - before.end : 0;
+    if (lapsedMs > 0) {
+      log.warn({ epoch }, `${service} has its lease again, and its clients have waited ${seconds(lapsedMs)}`);
+      wake('the lease is held again');
+    }
     if (!isFirst) return;
     log.info({ epoch }, `${service} has a lease for epoch ${epoch}: ${lease.because}`);
     wake('the lease is held');
@@ -295,6 +360,10 @@ export class Guard {
     const { closed } = this.#fencer;
     const isAgain = closed !== undefined && isSameActivation(closed, guarded);
     this.#lease.adopt(guarded, now, isAgain ? now : Math.min(left, leaseEnd(now, this.#deps.terms)));
+    // No successor with the short terms waits for that time, so only a renewal opens their gate.
+    const { gate } = this.#deps;
+    const end = this.#lease.now?.end ?? now;
+    gate.write(guarded, now, guarded.needsGate ? undefined : gate.start(guarded, end - now));
   }
 
   #fence(guarded: Guarded, because: string): void {
@@ -302,6 +371,7 @@ export class Guard {
     this.#fencer.start(guarded, because, Math.min(leftMs, enforcement.fenceMs), () => {
       this.#lease.drop();
       this.#target = undefined;
+      void this.#deps.gate.lift();
     });
     this.#tellKeeper();
   }

@@ -53,7 +53,9 @@ export class HeldLease {
   /** When the server of that lease must have been fenced, ms since boot. For one without an epoch, a successor waits by the longest terms. */
   get killAt(): number | undefined {
     const { own } = this;
-    return own && (own.guarded.until === undefined ? killTime(own.end) : Number.POSITIVE_INFINITY);
+    return (
+      own && (own.guarded.until === undefined ? killTime(own.end, own.guarded) : Number.POSITIVE_INFINITY)
+    );
   }
 
   /** Takes over the previous agent's lease with its expiry unchanged. */

@@ -1,6 +1,6 @@
 /**
  * Renews the lease of a writable server while its agent restarts (the lease rule in docs/internals/protocol.md). A busy host
- * needs longer for that than a lease lasts. The renewer only writes renewals, to a file of its own: it never touches the server,
+ * needs longer for that than a lease lasts. The renewer only writes renewals, to the gate and a file of its own: it never touches the server,
  * so it needs no watchdog. The fencing unit and the next agent fence the server when the newest renewal expires.
  */
 
@@ -9,6 +9,7 @@ import type { Guarded, LeaseRecord, LeaseTerms } from '../model/lease.ts';
 import type { AgentState } from '../model/state.ts';
 import type { RenewalResult } from '../protocol/lease/decide.ts';
 import { leaseEnd } from '../protocol/lease/terms.ts';
+import type { KeptGate } from './gate/kept-gate.ts';
 import type { LeaseFile } from './lease-file/port.ts';
 
 /** Not `hostkeel-renew`: that is the unit of a described service named `renew`. */
@@ -22,6 +23,7 @@ export interface RenewerDeps {
   readonly clock: Clock;
   readonly terms: LeaseTerms;
   readonly file: Pick<LeaseFile, 'read' | 'leaveRenewal'>;
+  readonly gate: Pick<KeptGate, 'start' | 'write'>;
   /** Requests a renewal. Never rejects; answers within D. */
   readonly prove: (guarded: Guarded) => Promise<RenewalResult>;
   /** Lets the restart go on. */
@@ -40,7 +42,7 @@ export const withoutVote = ({ acknowledged: _, ...state }: AgentState): AgentSta
 
 /** Renews the lease until the next agent takes over. Returns why it stopped. */
 export const renewForRestart = async (deps: RenewerDeps, signal: AbortSignal): Promise<string> => {
-  const { clock, terms, file, prove, ready } = deps;
+  const { clock, terms, file, gate, prove, ready } = deps;
   const leaving = file.read()?.pid;
   const until = clock.now().mono + renewalMs;
   let missing: string | undefined;
@@ -50,11 +52,16 @@ export const renewForRestart = async (deps: RenewerDeps, signal: AbortSignal): P
     if (lease.pid !== leaving) return 'the next agent has renewed the lease';
     const t0 = clock.now().mono;
     if (t0 >= until) return `no other agent has renewed the lease in time${missing ? `; ${missing}` : ''}`;
+    const timer = gate.start(lease.guarded, terms.leaseMs);
     const renewal = await prove(lease.guarded);
     if (renewal.kind === 'higher') return renewal.because;
     missing = renewal.kind === 'none' ? renewal.because : undefined;
-    if (renewal.kind === 'proved') file.leaveRenewal({ ...lease, end: leaseEnd(t0, terms) });
-    if (renewal.kind === 'proved' || attempt >= attempts) ready();
+    const end = leaseEnd(t0, terms);
+    const isProved = renewal.kind === 'proved';
+    // The next agent may have fenced the server and lifted the gate meanwhile.
+    const isGated = file.read() !== undefined && gate.write(lease.guarded, end, isProved ? timer : undefined);
+    if (isProved && isGated) file.leaveRenewal({ ...lease, end });
+    if (isProved || attempt >= attempts) ready();
     await clock.sleep(Math.max(0, terms.pollMs - (clock.now().mono - t0)), signal).catch(() => undefined);
   }
   return 'it was stopped';

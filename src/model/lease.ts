@@ -3,6 +3,7 @@
  * rules in docs/internals/protocol.md).
  */
 
+import type { Connection } from './connection.ts';
 import type { JsonObject } from './json.ts';
 import type { StopSignal } from './program.ts';
 import type { HolderTerms } from './roles.ts';
@@ -42,6 +43,15 @@ export interface Fenceable {
   };
 }
 
+/** The traffic of a server that its kernel passes only while the lease lasts. */
+export interface GateRule {
+  readonly ports: readonly number[];
+  /** Only for other hosts, because the agent fences a full server through it. */
+  readonly adminPort?: number;
+  /** These connections go on, so that the commits under way end. No new one can be made. */
+  readonly replicas: readonly Connection[];
+}
+
 /** A local server that the guard watches. It is writable, or as the recorded primary may become so at any moment. */
 export interface Guarded extends Fenceable {
   readonly service: string;
@@ -53,6 +63,12 @@ export interface Guarded extends Fenceable {
   readonly open: boolean;
   /** Its commits were last seen to wait for replicas, so it is fenced before it is stopped. */
   readonly semiSync?: true;
+  /** Absent: it has no epoch, or no other voter could succeed it. */
+  readonly gate?: GateRule;
+  /** Its epoch's terms rely on the gate, or cannot be read. */
+  readonly needsGate?: true;
+  /** It is writable in an epoch with such terms, so the end of its lease is only a pause at first. */
+  readonly mayLapse?: true;
   readonly note: FencedNote;
   /** Absent unless a probe is configured. */
   readonly probe?: WriteProbe;
@@ -88,7 +104,14 @@ export interface FencedRecord {
 }
 
 /** What a pass knows of the lease. */
-export type LeaseView =
+export type LeaseView = LeaseState & {
+  /** The kernel has taken the gate's rules, so this host may claim the short terms. */
+  readonly hasGate?: true;
+  /** Why it has not. */
+  readonly gateFault?: string;
+};
+
+export type LeaseState =
   /** `end` is in ms since boot. */
   | {
       readonly kind: 'held';
@@ -97,7 +120,7 @@ export type LeaseView =
       readonly end: number;
       readonly because: string;
     }
-  /** `closed`: the agent itself fenced the server, which has not been writable since. */
+  /** `closed`: the lease has lapsed, or the agent itself fenced the server, which has not been writable since. */
   | { readonly kind: 'none' | 'closed'; readonly because: string };
 
 export interface LeaseTerms extends HolderTerms {
@@ -121,6 +144,10 @@ export const enforcement = {
   fenceMs: 2_000,
   /** The longest that systemd waits for a sign from the agent or its keeper, while there is a lease. */
   watchdogMs: 1_500,
+  /** The same where the lease may lapse. */
+  lapsing: { graceMs: 3_000, watchdogMs: 10_000 },
+  /** For how long such a lease may be renewed after its end. Then the server is fenced. */
+  lapseMs: 10_000,
 } as const;
 
 /**
@@ -138,6 +165,9 @@ export const defaultTerms: LeaseTerms = {
   marginMs: 500,
   drift: 0.001,
 };
+
+/** The terms of a lossless epoch whose holder has the gate. Its kernel needs no time beyond a tick of its clock, which M covers. */
+export const gatedTerms = { closeMs: 0, gated: true } as const;
 
 /** No holder has had longer terms. They apply to a holder that is unknown, and to a claim that records none. */
 export const longestTerms: HolderTerms = { leaseMs: 5_000, noticeMs: 2_000, closeMs: 2_500, staleMs: 2_000 };

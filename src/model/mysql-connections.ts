@@ -9,6 +9,8 @@ export interface Connections {
   readonly limit: number;
   /** It would refuse a client. */
   readonly isFull: boolean;
+  /** The port on which the running server listens. */
+  readonly port?: number;
   /** Absent if the running server has no admin port. MariaDB's has no address of its own. */
   readonly adminPort?: { readonly port: number; readonly address?: string };
 }
@@ -16,7 +18,7 @@ export interface Connections {
 /** Each server skips the other's comment. */
 export const connectionsQuestions: readonly Text[] = [
   [
-    'SELECT @@global.max_connections AS most, CURRENT_USER() AS account /*M! , @@global.extra_port AS extra_port */',
+    'SELECT @@global.max_connections AS most, @@global.port AS port, CURRENT_USER() AS account /*M! , @@global.extra_port AS extra_port */',
     ' /*!80014 , @@global.admin_address AS admin_address, @@global.admin_port AS admin_port */',
   ],
   ["SHOW GLOBAL STATUS LIKE 'Threads_connected'"],
@@ -35,7 +37,12 @@ export const readConnections = (answers: readonly (readonly Row[])[]): Connectio
   // The connection that asks is counted too, except on MariaDB's admin port.
   const isApart = 'extra_port' in row && String(row['account']).startsWith(`${adminUser}@`);
   const others = Number(answers[1]?.[0]?.['Value']) - (isApart ? 0 : 1);
-  return { limit, isFull: others >= limit, ...adminPortIn(row) };
+  return {
+    limit,
+    isFull: others >= limit,
+    ...(row['port'] ? { port: Number(row['port']) } : {}),
+    ...adminPortIn(row),
+  };
 };
 
 /**

@@ -20,6 +20,8 @@ export interface HolderTerms {
   readonly staleMs: number;
   /** The holder names its epoch when it asks to renew its lease. */
   readonly named?: true;
+  /** The holder's kernel ends the lease, so the server may stay writable behind the gate for a while. */
+  readonly gated?: true;
 }
 
 /** What is decided once, when a cluster forms. It is stored in the first claim and in the data, and so in every backup. */

@@ -2,6 +2,7 @@
 
 import { openAgent } from '../../daemon/wiring/open.ts';
 import { renewalRequesterOf } from '../../daemon/wiring/renewal.ts';
+import { systemGate } from '../../guard/gate/system.ts';
 import { tmpfsLease } from '../../guard/lease-file/tmpfs.ts';
 import { isRenewable, renewForRestart } from '../../guard/restart-renewal.ts';
 import { notifier } from '../../host/native/notify.ts';
@@ -16,7 +17,8 @@ const renew = async (ctx: CommandContext, ready: () => void): Promise<string> =>
   const opened = await openAgent({ ...ctx, acts: true, renews: true });
   const prove = await renewalRequesterOf(opened, ctx.env, ctx.signal);
   const { clock } = opened.adapters;
-  return renewForRestart({ clock, terms: defaultTerms, file, prove, ready }, ctx.signal);
+  const gate = systemGate('renewer', opened.adapters);
+  return renewForRestart({ clock, terms: defaultTerms, file, gate, prove, ready }, ctx.signal);
 };
 
 export const command: Command = {
@@ -24,7 +26,7 @@ export const command: Command = {
   about: "Renews the primary's lease while the agent restarts. hostkeel.renew.service runs it.",
   options: [],
   run: async (ctx) => {
-    const ready = (): void => notifier(ctx.env['NOTIFY_SOCKET'])(['READY=1']);
+    const ready = (): void => void notifier(ctx.env['NOTIFY_SOCKET'])(['READY=1']);
     // The restart goes on without it, and the next agent reports whatever is wrong.
     const because = await renew(ctx, ready).catch(messageOf);
     ready();

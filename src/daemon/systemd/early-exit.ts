@@ -6,6 +6,7 @@ import { writeFileSync } from 'node:fs';
 import type { LeaseFile } from '../../guard/lease-file/port.ts';
 import type { Clock } from '../../host/clock/port.ts';
 import { textOrEmpty } from '../../host/files/text.ts';
+import { fenceTime } from '../../protocol/lease/terms.ts';
 
 /** Delay between two starts with the same configuration, ms. */
 const delayMs = 10_000;
@@ -33,7 +34,8 @@ export const delayEarlyExit = async (end: EarlyExit): Promise<void> => {
   const now = (): number => clock.now().mono;
   // Do not delay while there is a lease: the exit starts the fencing unit, and the next agent may still renew the lease. A
   // lease that expired before this start is already being handled by the fencing unit.
-  const isAwaited = (lease.read()?.end ?? lease.left() ?? 0) > startedAt;
+  const held = lease.read();
+  const isAwaited = (held ? fenceTime(held.end, held.guarded) : (lease.left() ?? 0)) > startedAt;
   if (isAwaited || signal.aborted || now() - startedAt > earlyMs) return;
   const readDigest = () => digest().catch(String);
   const present = await readDigest();

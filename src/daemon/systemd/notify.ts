@@ -9,8 +9,8 @@ import { watchdogLine } from '../../host/native/notify.ts';
 import { enforcement } from '../../model/lease.ts';
 import { watchdogMs } from '../../protocol/lease/terms.ts';
 
-/** Sends lines to NOTIFY_SOCKET; does nothing when there is none. */
-export type Notify = (lines: readonly string[]) => void;
+/** Sends lines to NOTIFY_SOCKET; does nothing when there is none. Returns false if they were lost. */
+export type Notify = (lines: readonly string[]) => unknown;
 
 /** A line break would start another assignment in the notification. A longer text is unreadable in `systemctl status`. */
 const statusLine = (sentence: string): string => {
@@ -29,14 +29,20 @@ export class Supervision {
   #lastStatus = '';
   #lastTurn: number;
   #killAt: () => number | undefined = () => undefined;
+  #mayLapse: () => boolean = () => false;
   #fedMs: number;
+  /** READY was lost, and goes with the next message. */
+  #owesReady = false;
   readonly #notify: Notify;
   readonly #clock: Clock;
   readonly #unitMs: number;
 
   /** `unitMs` from WATCHDOG_USEC; 0 when systemd watches nothing. */
   constructor(notify: Notify, clock: Clock, unitMs: number) {
-    this.#notify = notify;
+    this.#notify = (lines) => {
+      const all = this.#owesReady ? [...lines, 'READY=1'] : lines;
+      this.#owesReady = notify(all) === false && all.includes('READY=1');
+    };
     this.#clock = clock;
     this.#unitMs = unitMs;
     this.#fedMs = unitMs;
@@ -99,8 +105,9 @@ export class Supervision {
   }
 
   /** `killAt`: when the server must have been fenced, ms since boot. Without a lease, the unit's own timeout applies. */
-  watch(killAt: () => number | undefined): void {
+  watch(killAt: () => number | undefined, mayLapse = this.#mayLapse): void {
     this.#killAt = killAt;
+    this.#mayLapse = mayLapse;
   }
 
   leaseChanged(): void {
@@ -109,9 +116,10 @@ export class Supervision {
 
   #timeoutMs(): number {
     const killAt = this.#killAt();
+    const server = this.#mayLapse() ? ({ mayLapse: true } as const) : {};
     return Math.min(
       this.#unitMs,
-      killAt === undefined ? this.#unitMs : watchdogMs(this.#clock.now().mono, killAt),
+      killAt === undefined ? this.#unitMs : watchdogMs(this.#clock.now().mono, killAt, server),
     );
   }
 

@@ -7,6 +7,7 @@ import { lastReadingBy } from '../../guard/fence/last-reading.ts';
 import { fenceServer } from '../../guard/fence/server.ts';
 import { sqlFence } from '../../guard/fence/sql.ts';
 import { withStopFence } from '../../guard/fence/stop.ts';
+import { systemGate } from '../../guard/gate/system.ts';
 import { Guard, type GuardDeps, type LatestPass } from '../../guard/guard.ts';
 import { tmpfsLease } from '../../guard/lease-file/tmpfs.ts';
 import { type RenewalDeps, requestRenewal } from '../../guard/renewal.ts';
@@ -98,6 +99,7 @@ export const guardOf = (
       terms,
       pid: process.pid,
       file,
+      gate: systemGate('agent', adapters),
       present: presentIn(agent, () => watch.seen),
       watch,
       probe: new Prober({ clock, sql, log, resigned }),

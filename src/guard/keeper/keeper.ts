@@ -1,14 +1,15 @@
 /**
  * The keeper: a second process in the agent's unit, beside a writable server (the lease rule in docs/internals/protocol.md). It renews a
- * lease that the agent is late to renew, and kills a server that the agent is late to fence. No safety rests on it: if it is stopped
- * with the agent, systemd's watchdog ends both.
+ * lease that the agent is late to renew, and kills a server that the agent is late to fence. The proof needs its renewals to be right,
+ * but not that it runs: if it is stopped with the agent, the gate shuts, and systemd's watchdog ends both.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { Clock } from '../../host/clock/port.ts';
 import { defaultTerms, enforcement, type Guarded, type LeaseRecord } from '../../model/lease.ts';
 import type { VotersEntry } from '../../model/roles.ts';
 import type { RenewalResult } from '../../protocol/lease/decide.ts';
-import { killTime, leaseEnd, watchdogMs } from '../../protocol/lease/terms.ts';
+import { fenceTime, killTime, leaseEnd, watchdogMs } from '../../protocol/lease/terms.ts';
+import type { KeptGate } from '../gate/kept-gate.ts';
 import type { LeaseFile } from '../lease-file/port.ts';
 
 /** Whom the keeper asks for a renewal. */
@@ -32,6 +33,7 @@ export interface Mandate {
 export interface KeeperDeps {
   readonly clock: Clock;
   readonly file: Pick<LeaseFile, 'read' | 'renewal' | 'leaveRenewal'>;
+  readonly gate: Pick<KeptGate, 'start' | 'write' | 'shut'>;
   /** Asks the other voters. This host's vote is the agent's, which may acknowledge a higher epoch meanwhile. Never rejects; answers within D. */
   readonly prove: (guarded: Guarded, electorate: Electorate) => Promise<RenewalResult>;
   /** Returns whether the server still ran. */
@@ -70,24 +72,31 @@ export class Keeper {
     this.#mandate = mandate;
   }
 
+  /** The agent has ended, so its lease is to end too. Only a stalled systemd leaves the keeper running then. */
+  abandon(): void {
+    if (this.#mandate !== undefined) this.#mandate = { at: this.#mandate.at, lease: this.#mandate.lease };
+  }
+
   /** Does what is due, and returns the time until the next look, ms. It waits for nothing. */
   look(): number {
-    const { clock, kill, say } = this.#deps;
+    const { clock, gate, kill, say } = this.#deps;
     const mandate = this.#mandate;
     const end = mandate && this.#endOf(mandate);
     if (mandate === undefined || end === undefined) return pollMs;
     const { guarded } = mandate.lease;
     const now = clock.now().mono;
-    if (now >= killTime(end)) {
-      if (kill(guarded))
-        say(`${guarded.service} was killed: its lease is over, and its agent has not fenced it`);
+    const killAt = killTime(end, guarded);
+    if (now >= killAt) {
+      if (!kill(guarded)) return pollMs;
+      say(`${guarded.service} was killed: its lease is over, and its agent has not fenced it`);
+      void gate.shut(guarded);
       return pollMs;
     }
     // The renewer's renewals leave the keeper nothing to ask for.
     if (this.#handedOverUnder === mandate) this.#feed(mandate, end);
     const dueAt = Math.max(end - leaseMs + overdueMs, this.#askedAt + pollMs);
-    if (now >= dueAt && now < end) void this.#renew(mandate, end);
-    return Math.min(killTime(end) - now, now < dueAt ? dueAt - now : pollMs / 5);
+    if (now >= dueAt && now < fenceTime(end, guarded)) void this.#renew(mandate, end);
+    return Math.min(killAt - now, now < dueAt ? dueAt - now : pollMs / 5);
   }
 
   /** Undefined if the agent has dropped that lease. The file counts too, because a keeper that has not run may have mandates unread. */
@@ -100,15 +109,16 @@ export class Keeper {
     return isSame(stored) ? Math.max(lease.end, stored.end, isSame(renewal) ? renewal.end : 0) : undefined;
   }
 
-  /** Holds the watchdog off while it stands in for the agent, but never beyond the grace of a lease with this end. */
-  #feed({ at }: Mandate, end: number): void {
+  /** Holds the watchdog off while it stands in for the agent, but never beyond the grace of a lease with this end. Where
+   * the lease may lapse, the agent's own timeout is that long already. */
+  #feed({ at, lease }: Mandate, end: number): void {
     const now = this.#deps.clock.now().mono;
-    if (now - at < standInMs) this.#deps.watch(watchdogMs(now, killTime(end)));
+    if (now - at < standInMs && !lease.guarded.mayLapse) this.#deps.watch(watchdogMs(now, killTime(end)));
   }
 
   /** Never rejects. */
   async #renew(mandate: Mandate, end: number): Promise<void> {
-    const { clock, file, prove, startRenewer, say } = this.#deps;
+    const { clock, file, gate, prove, startRenewer, say } = this.#deps;
     const { at, lease, electorate } = mandate;
     const t0 = clock.now().mono;
     if (electorate === undefined || this.#isAsking || t0 - at > standInMs + enforcement.watchdogMs) return;
@@ -118,8 +128,12 @@ export class Keeper {
       // Without renewals, a hung agent is better replaced soon.
       if (this.#begunUnder !== mandate) this.#feed(mandate, end);
       this.#begunUnder = mandate;
-      if ((await prove(lease.guarded, electorate)).kind !== 'proved') return;
+      const timer = gate.start(lease.guarded, leaseMs);
+      const isProved = (await prove(lease.guarded, electorate)).kind === 'proved';
       const renewed = leaseEnd(t0, defaultTerms);
+      // The agent may have fenced the server and lifted the gate meanwhile.
+      if (this.#endOf(mandate) === undefined) return;
+      if (!gate.write(lease.guarded, renewed, isProved ? timer : undefined) || !isProved) return;
       file.leaveRenewal({ ...lease, end: renewed });
       this.#feed(mandate, renewed);
       if (this.#renewedUnder !== mandate) say('the agent is late, so its keeper renews the lease');

@@ -1,6 +1,6 @@
 /** The format of the lease file: `key=value` lines, so that a shell can read what it needs to fence the server. Pure. */
 import { isFields, parseJson } from '../../lib/json.ts';
-import type { FencedRecord, Guarded, LeaseRecord } from '../../model/lease.ts';
+import { enforcement, type FencedRecord, type Guarded, type LeaseRecord } from '../../model/lease.ts';
 
 const isText = (v: unknown): boolean => typeof v === 'string' && v !== '';
 const isNote = (v: unknown): boolean =>
@@ -25,11 +25,12 @@ const isFencedRecord = (v: unknown): v is FencedRecord =>
   typeof v['because'] === 'string' &&
   isNote(v['note']);
 
-/** `end`, `unit` and `start` have their own lines, for the shell launcher. */
+/** `end`, `lapse`, `unit` and `start` have their own lines, for the shell launcher. */
 export const encodeLease = ({ guarded, end, pid }: LeaseRecord): string =>
   [
     'v=1',
     `end=${Math.floor(end)}`,
+    ...(guarded.mayLapse ? [`lapse=${enforcement.lapseMs}`] : []),
     `unit=${guarded.unit}`,
     `start=${guarded.start}`,
     `pid=${pid}`,

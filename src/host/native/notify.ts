@@ -1,5 +1,5 @@
 /** Native sd_notify(3). Node has no unix datagrams, and a spawned systemd-notify is not the process systemd expects. */
-import { errno, libc } from './libc.ts';
+import { libc } from './libc.ts';
 
 const AF_UNIX = 1;
 const SOCK_DGRAM = 2;
@@ -20,14 +20,13 @@ export const unixAddress = (socket: string): Buffer => {
   return Buffer.concat([family, path]);
 };
 
-const send = (address: Buffer, message: string): void => {
+const send = (address: Buffer, message: string): boolean => {
   const fd = libc().socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-  if (fd < 0) throw new Error(`cannot create a socket to notify systemd (errno ${errno()})`);
+  if (fd < 0) return false;
   try {
     const body = Buffer.from(message, 'utf8');
     const flags = MSG_DONTWAIT | MSG_NOSIGNAL;
-    const sent = libc().sendto(fd, body, BigInt(body.length), flags, address, address.length);
-    if (sent < 0n) throw new Error(`sd_notify: not sent (errno ${errno()})`);
+    return libc().sendto(fd, body, BigInt(body.length), flags, address, address.length) >= 0n;
   } finally {
     libc().close(fd);
   }
@@ -38,10 +37,11 @@ export const watchdogLine = (ms: number): string => `WATCHDOG_USEC=${Math.max(1,
 
 /**
  * Sends lines such as `READY=1` to the service manager; does nothing without a NOTIFY_SOCKET. Newlines
- * inside a line would be read as lines of their own and become spaces.
+ * inside a line would be read as lines of their own and become spaces. Returns false if they were not sent, as when the queue of a
+ * stalled systemd is full. That is no reason to end: the process may be all that still guards a server.
  */
-export const notifier = (socket: string | undefined): ((lines: readonly string[]) => void) => {
-  if (socket === undefined || socket === '') return () => undefined;
+export const notifier = (socket: string | undefined): ((lines: readonly string[]) => boolean) => {
+  if (socket === undefined || socket === '') return () => true;
   const address = unixAddress(socket);
   return (lines) => send(address, lines.map((line) => line.replaceAll('\n', ' ')).join('\n'));
 };

@@ -2,14 +2,17 @@
  * The timing of the lease and the fence wait, in ms (the lease rule in docs/internals/protocol.md). All instants are from one host's
  * monotonic clock; instants of different hosts are never compared. Pure.
  */
-import type { LeaseTerms } from '../../model/lease.ts';
-import { defaultTerms, enforcement } from '../../model/lease.ts';
+import type { Guarded, LeaseTerms } from '../../model/lease.ts';
+import { defaultTerms, enforcement, gatedTerms } from '../../model/lease.ts';
 import type { ClaimEntry, HolderTerms } from '../../model/roles.ts';
 
-/** The terms that a claimant records in its entry. */
-export const holderTerms = (): HolderTerms => {
+/**
+ * The terms that a claimant records in its entry. Unix sockets and the server's own jobs pass no gate, so the short terms also need
+ * a lossless epoch, in which their commits hang.
+ */
+export const holderTerms = (hasGate = false, lossless?: ClaimEntry['lossless']): HolderTerms => {
   const { leaseMs, noticeMs, closeMs, staleMs } = defaultTerms;
-  return { leaseMs, noticeMs, closeMs, staleMs, named: true };
+  return { leaseMs, noticeMs, closeMs, staleMs, named: true, ...(hasGate && lossless && gatedTerms) };
 };
 
 /** The terms by which a successor waits for the holder of this epoch. */
@@ -18,12 +21,21 @@ export const termsOf = ({ terms }: Pick<ClaimEntry, 'terms'>): LeaseTerms => ({ 
 /** When a renewed lease expires. `t0` is the instant before the renewal was requested. */
 export const leaseEnd = (t0: number, terms: LeaseTerms): number => t0 + terms.leaseMs;
 
-/** When the server of a lease with this end is killed, unless it has been fenced. */
-export const killTime = (end: number): number => end + enforcement.graceMs;
+type Lapsing = Pick<Guarded, 'mayLapse'>;
+
+const enforcementOf = ({ mayLapse }: Lapsing) => (mayLapse ? enforcement.lapsing : enforcement);
+
+/** When the server of a lease with this end is fenced, unless the lease has been renewed. */
+export const fenceTime = (end: number, { mayLapse }: Lapsing = {}): number =>
+  end + (mayLapse ? enforcement.lapseMs : 0);
+
+/** When it is killed, unless it has been fenced. */
+export const killTime = (end: number, server: Lapsing = {}): number =>
+  fenceTime(end, server) + enforcementOf(server).graceMs;
 
 /** The timeout for systemd's watchdog. It never reaches beyond the time of the kill, so a successor need not wait for it. */
-export const watchdogMs = (now: number, killAt: number): number =>
-  Math.max(0, Math.min(enforcement.watchdogMs, killAt - now));
+export const watchdogMs = (now: number, killAt: number, server: Lapsing = {}): number =>
+  Math.max(0, Math.min(enforcementOf(server).watchdogMs, killAt - now));
 
 /** The message for a lease that expired `ago` ms ago with no agent to renew it. */
 export const unrenewed = (ago: number): string =>

@@ -60,6 +60,7 @@ const termsShape = z.object({
   closeMs: count,
   staleMs: count,
   named: z.optional(z.literal(true)),
+  gated: z.optional(z.literal(true)),
 });
 
 /** Extra fields come from a newer agent and are ignored. */

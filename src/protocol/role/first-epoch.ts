@@ -124,7 +124,7 @@ const claim = (input: RoleInput, entry: VotersEntry, epoch: number, because: str
     reason: reasonOf(input.local),
     ...(input.local.adopted ? { adopted: true } : {}),
     ...(input.local.copiesSource && { standby: true }),
-    terms: holderTerms(),
+    terms: holderTerms(input.hasGate, firstTerms(input, entry)),
     safeDefaults: true,
     ...durabilityOf(input, entry),
     baseGtid: input.local.executed,

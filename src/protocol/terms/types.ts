@@ -158,7 +158,8 @@ export interface RoleInput {
   readonly gtid: Gtids;
   /** The kind of store. The staleness of its readings is a term of the fence wait (the lease rule). */
   readonly roleStore: RolesConfig['provider'];
-  /** See the fast-fencing rule in docs/internals/protocol.md. */
+  /** This host's kernel can end a lease (the lease rule). */
+  readonly hasGate?: true;
   /** Absent: the server never waits for replicas. */
   readonly durability?: OwnDurability;
 }

@@ -3,6 +3,7 @@
 import type { LogTail } from '../../binlog/tail.ts';
 import type { CloneRecord } from '../../model/clone-record.ts';
 import type { SecurityModule } from '../../model/confinement.ts';
+import type { Connection } from '../../model/connection.ts';
 import type { CopyProgress } from '../../model/copy.ts';
 import type { Connections } from '../../model/mysql-connections.ts';
 import type { Reading } from '../../model/reading.ts';
@@ -314,6 +315,8 @@ export interface Lockout {
   readonly locks: readonly Lock[];
   /** Senders of the binary log, and whatever may still become one. Empty on a replica. */
   readonly connections: readonly ReplicaConnection[];
+  /** Where the senders of the replication accounts are connected to. */
+  readonly replicas?: readonly Connection[];
   /** Read last. It includes commits that wait or are about to complete. */
   readonly position: string;
 }

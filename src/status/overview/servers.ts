@@ -73,7 +73,7 @@ export const primaryOf = (host: Host, service: string, input: OverviewInput): Se
     };
   if (status.serving?.silent === 'slow')
     return { ...server, row: { ...row, state: 'slow' }, problems: [slow(host)] };
-  const why = lease === 'lost' ? 'it has lost its lease, and is read-only' : 'the primary is read-only';
+  const why = lease === 'lost' ? 'it has lost its lease, and takes no writes' : 'the primary is read-only';
   const problem = isDown(host, service)
     ? down(host, service, input)
     : misplaced(host, service, 'read-only', why);

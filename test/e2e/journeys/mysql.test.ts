@@ -7,6 +7,7 @@ import { sql, untilAnswered } from '../../../lab/cluster/look.ts';
 import { registerImage } from '../../../lab/cluster/new-images.ts';
 import { primaryHostOf } from '../../../lab/cluster/standing.ts';
 import { typeRemedy, untilBroken } from '../../support/failover/premises.ts';
+import { replacedWithoutInit } from '../../support/failover/stalled-init.ts';
 import { dataOf } from '../../support/failover/waiting-commit.ts';
 import { statusSaying, typeRemedyOn } from '../../support/forecasts-on-hosts.ts';
 import { sendsToCloudWatch } from '../../support/journey/cloudwatch.ts';
@@ -89,5 +90,14 @@ step('a primary that is cut off is fenced, replaced and locked out, and rejoins 
   expect(await Promise.all(life.hosts.map((host) => sql(host, locks)))).toEqual(['0', '0', '0']);
   expect(await dataOf(old)).toMatchObject({ created });
 });
+
+step(
+  "a primary's systemd stalls and its agent dies: no client reaches it, and a replica succeeds it",
+  async () => {
+    const [old, ...replicas] = await roles();
+    await replacedWithoutInit(life.load, old, replicas);
+    expect(replicas).toContain((await roles())[0]);
+  },
+);
 
 endJourney();

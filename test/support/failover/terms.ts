@@ -2,7 +2,7 @@
 import type { LeaseTerms } from '../../../src/model/lease.ts';
 
 const durations = (terms: LeaseTerms): readonly (readonly [name: string, ms: number])[] => {
-  const { drift: _, named: __, ...rest } = terms;
+  const { drift: _, named: __, gated: ___, ...rest } = terms;
   return Object.entries(rest);
 };
 

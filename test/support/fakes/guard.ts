@@ -7,6 +7,7 @@ import type { FencedRecord, Guarded, LeaseRecord } from '../../../src/model/leas
 import { defaultTerms } from '../../../src/model/lease.ts';
 import type { RenewalResult } from '../../../src/protocol/lease/decide.ts';
 import { FakeClock } from './clock.ts';
+import { FakeKernel } from './gate.ts';
 
 export const guardedServer = (more: Partial<Guarded> = {}): Guarded => {
   const { epoch = 3, start = 'start-1' } = more;
@@ -85,6 +86,7 @@ export const unproved: RenewalResult = { kind: 'none', because: 'no voter answer
 export const guardIn = (over: Partial<GuardDeps> = {}) => {
   const clock = new FakeClock();
   const file = new FakeLeaseFile();
+  const kernel = new FakeKernel(over.clock ?? clock);
   const told = {
     said: [] as string[],
     woken: [] as string[],
@@ -111,6 +113,7 @@ export const guardIn = (over: Partial<GuardDeps> = {}) => {
     terms: defaultTerms,
     pid: 7,
     file,
+    gate: kernel.keptBy('agent'),
     present: () => world.present,
     probe: { stalled: () => world.stalled, run: async () => undefined },
     watch: { run: async () => undefined, lastPoll: undefined },
@@ -126,5 +129,5 @@ export const guardIn = (over: Partial<GuardDeps> = {}) => {
     tellKeeper: (lease, isWanted) => void told.mandates.push([lease?.end, isWanted]),
     ...over,
   });
-  return { clock, file, world, guard, ...told };
+  return { clock, file, kernel, world, guard, ...told };
 };

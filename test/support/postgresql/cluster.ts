@@ -4,7 +4,16 @@ import { expect, vi } from 'vitest';
 import type { Host } from '../../../lab/bed/index.ts';
 import { describeSeen, faultsOf, type Load, type Seen, startLoad } from '../../../lab/client/load.ts';
 import type { Cluster } from '../../../lab/cluster/cluster.ts';
-import { agent, sentenceOf, sql, until, untilAnswered, untilConverged } from '../../../lab/cluster/look.ts';
+import {
+  agent,
+  isShut,
+  sentenceOf,
+  sql,
+  until,
+  untilAnswered,
+  untilConverged,
+  writableHostsOf,
+} from '../../../lab/cluster/look.ts';
 import { primaryHostOf, streamsFrom } from '../../../lab/cluster/standing.ts';
 
 /** Returns the primary, once all others stream from it and its loss would be survived. */
@@ -66,9 +75,13 @@ export const fillsOf = async (host: Host): Promise<readonly string[]> =>
 const fenced =
   /ERROR (25006|57P0[13])\b|ECONNREFUSED|ENOENT|the database system is (shutting down|starting up|not (yet )?accepting)/;
 
-/** A client on its own host cannot commit, even without waiting for a replica. */
-export const expectFenced = (host: Host): Promise<void> =>
-  expect(sql(host, 'SET synchronous_commit = local; CREATE TABLE late ()')).rejects.toThrow(fenced);
+/** No client reaches it while it is writable. In the end, one on its own host cannot commit even without waiting for a replica. */
+export const expectFenced = async (host: Host): Promise<void> => {
+  const isWritable = async (): Promise<boolean> => (await writableHostsOf([host])).length > 0;
+  expect((await isShut(host)) || !(await isWritable())).toBe(true);
+  await expect.poll(isWritable, { timeout: 30_000, interval: 500 }).toBe(false);
+  await expect(sql(host, 'SET synchronous_commit = local; CREATE TABLE late ()')).rejects.toThrow(fenced);
+};
 
 export const patiently = { timeout: 120_000, interval: 1_000 };
 

@@ -88,7 +88,7 @@ describe('a higher epoch', () => {
     guard.checkLease();
     await guard.renew();
     expect(climbed).toEqual([]);
-    expect(guard.view).toEqual({ kind: 'none', because: 'i-2 has acknowledged epoch 4' });
+    expect(guard.view).toMatchObject({ kind: 'none', because: 'i-2 has acknowledged epoch 4' });
   });
 });
 

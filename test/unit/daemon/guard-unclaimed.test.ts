@@ -52,7 +52,7 @@ describe('a server that is writable without an epoch', () => {
     const { guard } = takenOver();
     guard.checkLease();
     const because = 'it was made writable without holding an epoch';
-    expect(guard.view).toEqual({ kind: 'none', because });
+    expect(guard.view).toMatchObject({ kind: 'none', because });
     expect(guard.serving(primary)).toMatchObject({ primary: false, because: `it has no lease: ${because}` });
   });
 

@@ -37,7 +37,7 @@ describe('the lease', () => {
     const { guard, world, file, woken } = guardIn();
     world.present = { mono: 1, guarded: guardedServer({ open: false }) };
     guard.checkLease();
-    expect(guard.view).toEqual({ kind: 'none', because: 'the lease has not been renewed yet' });
+    expect(guard.view).toMatchObject({ kind: 'none', because: 'the lease has not been renewed yet' });
     expect(file.record).toBeUndefined();
     await guard.renew();
     expect(guard.view).toMatchObject({ kind: 'held', epoch: 3 });
@@ -64,7 +64,7 @@ describe('the lease', () => {
     file.trouble = new Error('ENOSPC');
     guard.checkLease();
     await guard.renew();
-    expect(guard.view).toEqual({ kind: 'none', because: 'the lease cannot be written: ENOSPC' });
+    expect(guard.view).toMatchObject({ kind: 'none', because: 'the lease cannot be written: ENOSPC' });
   });
 
   it('is not renewed if its file was never written: nothing would enforce it after a crash', async () => {

@@ -9,6 +9,7 @@ import { Secret, type SecretBundle } from '../../../src/model/secret.ts';
 import { peerKeysOf } from '../../../src/providers/peers/sign.ts';
 import { addressOf, votersEntry } from '../../support/builders/mysql.ts';
 import { FakeClock } from '../../support/fakes/clock.ts';
+import { FakeKernel } from '../../support/fakes/gate.ts';
 import { FakeLeaseFile, guardedServer, guardIn, proved, unproved } from '../../support/fakes/guard.ts';
 import { FakePeers, fakeStatus } from '../../support/fakes/peers.ts';
 
@@ -20,6 +21,7 @@ const electorate: Electorate = { cluster: 'orders', incarnation: 'first', self: 
 const keeping = () => {
   const clock = new FakeClock();
   const file = new FakeLeaseFile();
+  const kernel = new FakeKernel(clock);
   const began = clock.now().mono;
   const since = (): number => clock.now().mono - began;
   const world = {
@@ -32,6 +34,7 @@ const keeping = () => {
   const keeper = new Keeper({
     clock,
     file,
+    gate: kernel.keptBy('keeper'),
     prove: async () => {
       world.asked += 1;
       return world.proof;

@@ -8,6 +8,7 @@ import { type RenewalResult, renewalFromVoters } from '../../../src/protocol/lea
 import * as by from '../../support/builders/mysql.ts';
 import { runGuard } from '../../support/failover/run-guard.ts';
 import { FakeClock } from '../../support/fakes/clock.ts';
+import { FakeKernel } from '../../support/fakes/gate.ts';
 import { FakeLeaseFile, guardedServer, guardIn, proved, unproved } from '../../support/fakes/guard.ts';
 
 const { leaseMs, pollMs } = defaultTerms;
@@ -32,7 +33,7 @@ const renew = async (
     readyAfter ||= asked;
   };
   const because = await renewForRestart(
-    { clock, terms: defaultTerms, file, prove, ready },
+    { clock, terms: defaultTerms, file, gate: new FakeKernel(clock).keptBy('renewer'), prove, ready },
     new AbortController().signal,
   );
   const end = file.renewal()?.end;

@@ -53,8 +53,8 @@ describe('notifications', () => {
     expect(() => notifier(undefined)(['READY=1'])).not.toThrow();
   });
 
-  it('to nobody are an error, not silence', () => {
-    expect(() => notifier('/no/such/socket')(['READY=1'])).toThrow('sd_notify: not sent (errno 2)');
+  it('to nobody are reported as lost, and end no process', () => {
+    expect(notifier('/no/such/socket')(['READY=1'])).toBe(false);
   });
 
   it('refuse a name that the kernel would cut', () => {

@@ -95,7 +95,7 @@ export const claimOf = (
         reason,
         takeover,
         ...(claim.unplanned && { unplanned: true }),
-        terms: holderTerms(),
+        terms: holderTerms(input.hasGate, lossless),
         ...(lossless === undefined ? {} : { lossless }),
         ...(unproved === undefined || input.durability === undefined ? {} : { unproved }),
         ...(elected === undefined ? {} : { elected }),

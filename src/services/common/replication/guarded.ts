@@ -4,9 +4,10 @@
  */
 
 import type { Facts } from '../../../model/facts.ts';
-import type { Fenceable, Guarded, GuardedView } from '../../../model/lease.ts';
+import type { Fenceable, GateRule, Guarded, GuardedView } from '../../../model/lease.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { highestClaim, sameHolder } from '../../../protocol/record/epochs.ts';
+import { newestVoters } from '../../../protocol/record/voters/listed.ts';
 import type { ActivationNote } from '../../../protocol/terms/types.ts';
 import { takeoverGraceMs } from '../../../protocol/terms/types.ts';
 import type { ServerView } from './driver.ts';
@@ -67,6 +68,27 @@ const currentActivation = (
   return isOver === true ? undefined : noted;
 };
 
+/**
+ * What the terms of that epoch ask of its holder, whichever release has claimed it. While they cannot be read, the holder meets both
+ * kinds. `isActivated`: the agent has made the server writable in that epoch.
+ */
+const gateOf = (
+  facts: Facts,
+  epoch: number,
+  isActivated: boolean,
+  gate: GateRule,
+): Pick<Guarded, 'gate' | 'needsGate' | 'mayLapse'> => {
+  const record = lastKnown(facts.roles)?.value;
+  const voters = (record && newestVoters(record)) ?? facts.state.voters?.entry;
+  if (epoch === 0 || voters?.members.length === 1) return {};
+  const terms = record?.writers.find((claim) => claim.epoch === epoch)?.terms;
+  return {
+    gate,
+    ...((terms === undefined || terms.gated) && { needsGate: true }),
+    ...(terms?.gated && isActivated && { mayLapse: true }),
+  };
+};
+
 /** The recorded primary is guarded even while read-only, because any administrator can make it writable. */
 export const guardedOf = (
   service: string,
@@ -74,6 +96,7 @@ export const guardedOf = (
   observed: ServerView,
   opened: number | undefined,
   means: Omit<Fenceable, 'start'> & Pick<Guarded, 'semiSync' | 'probe'>,
+  gate: GateRule,
 ): GuardedView => {
   const unguarded = opened === undefined && isSeenReadOnly(observed) ? undefined : 'unknown';
   const { key, value } = openingNote(service);
@@ -96,6 +119,7 @@ export const guardedOf = (
     start,
     open,
     ...means,
+    ...gateOf(facts, epoch, open && opening?.epoch === epoch && opening.phase !== 'closed', gate),
     note: { key, instead: note('open'), value: note('closed') },
   };
 };

@@ -57,6 +57,7 @@ export const roleInputOf = (input: ProfileInput<unknown>, facts: Facts, own: OfD
   ...(facts.promotion === undefined ? {} : { promotion: facts.promotion }),
   ...(facts.election === undefined ? {} : { election: facts.election }),
   ...(facts.switchover === undefined ? {} : { switchover: facts.switchover }),
+  ...(facts.lease?.hasGate && { hasGate: true }),
   paused: pauseInForce(facts.state.pause, facts.at) !== undefined,
   unproved: input.config.cluster.provider === 'static',
   bootstrapTimeoutMs: input.config.cluster.bootstrapTimeoutMs,

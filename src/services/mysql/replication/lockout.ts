@@ -5,7 +5,7 @@
 
 import type { Sql } from '../../../host/sql/port.ts';
 import type { CallContext } from '../../../model/call.ts';
-import { processlistByAddress } from '../../../model/processlist.ts';
+import { processlistByAddress, processlistInFull } from '../../../model/processlist.ts';
 import type { Text } from '../../../model/secret.ts';
 import { noPassword } from '../accounts/statements.ts';
 import { quote, when } from '../dialect/conditional.ts';
@@ -44,7 +44,7 @@ export const readLockout = async (
   ctx: CallContext,
 ): Promise<Lockout> => {
   const names = ['unauthenticated user', ...(users ?? [])].map(quote).join(', ');
-  const connections = `SELECT id, user, address, command FROM ${processlistByAddress} WHERE command LIKE 'Binlog Dump%' OR user IN (${names})`;
+  const connections = `SELECT id, user, host, SUBSTRING_INDEX(host, ':', 1) AS address, command FROM ${processlistInFull} WHERE command LIKE 'Binlog Dump%' OR user IN (${names})`;
   const queries = [locksQuery[dialect], ...(users ? [connections, ...positionQueries[dialect]] : [])];
   const [locks = [], found = [], ...sets] = await sql.query(
     { socket, ...(kept && { kept }) },
@@ -55,12 +55,17 @@ export const readLockout = async (
     user: text(row, 'user'),
     address: text(row, 'address'),
   });
+  const isSender = (row: (typeof found)[number]): boolean => text(row, 'command').startsWith('Binlog Dump');
+  const replicas = found
+    .filter((row) => isSender(row) && users?.includes(text(row, 'user')))
+    .map((row) => ({ address: text(row, 'address'), port: Number(text(row, 'host').split(':')[1]) }));
   return {
+    ...(replicas.length > 0 && { replicas }),
     locks: locks.map(lockOf),
     connections: found.map((row) => ({
       ...lockOf(row),
       id: number(row, 'id'),
-      isSender: text(row, 'command').startsWith('Binlog Dump'),
+      isSender: isSender(row),
     })),
     position: sets
       .map(([row]) => text(row, 'gtids').replaceAll(/#\d+|\s/g, ''))

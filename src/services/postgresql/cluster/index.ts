@@ -1,7 +1,7 @@
 /** Profile `postgresql` with `replication: true`: a standby until the role record names it the primary. */
 
 import type { PrimaryOperations, Profile } from '../../../engine/profile/profile.ts';
-import { known } from '../../../model/reading.ts';
+import { known, lastKnown } from '../../../model/reading.ts';
 import { clusterPause } from '../../../protocol/record/pause.ts';
 import { timed } from '../../common/check-verdict.ts';
 import { within } from '../../common/observe.ts';
@@ -75,6 +75,10 @@ const primary: PrimaryOperations<PostgresqlOptions, Observed> = {
             // The poll takes a standby's primary for writable, and no fence would end that.
             isStandbyCluster(facts) || serverOf(observed)?.leads !== undefined ? undefined : opened,
             fencingOf(input),
+            {
+              ports: [lastKnown(observed.disk)?.value.server?.port ?? input.options.port],
+              replicas: serverOf(observed)?.replicas ?? [],
+            },
           ),
     readEffectiveOptions: async (input) => ({ input }),
     // A server that a person promotes acknowledges no commit, and one that an agent has promoted has a lease.

@@ -1,6 +1,7 @@
 /** The types of one observation of a cluster's member. */
 
 import { isFields } from '../../../lib/json.ts';
+import type { Connection } from '../../../model/connection.ts';
 import type { Reading } from '../../../model/reading.ts';
 import type { MaterialProblem, TlsMaterial } from '../../../tls/sources.ts';
 import type { Parsed } from '../../common/marker-file.ts';
@@ -87,6 +88,8 @@ export interface ServerDetails {
   /** The roles and databases whose synchronous_commit does not wait for a replica's disk. */
   readonly exempt: readonly string[];
   readonly acknowledgers: number;
+  /** Where its senders to other members are connected to. */
+  readonly replicas?: readonly Connection[];
   readonly isStalled: boolean;
   /** The LSN at which its last checkpoint or restartpoint began. */
   readonly redo: string;

@@ -43,6 +43,8 @@ const detailsQuery = `WITH settings AS (SELECT * FROM pg_settings) SELECT json_b
     FROM pg_db_role_setting LEFT JOIN pg_database ON oid = setdatabase, unnest(setconfig) AS line
     WHERE line ~* '^synchronous_commit=(?!on|true|yes|1|remote_apply)' LIMIT 5),
   'acknowledgers', (SELECT count(*) FROM pg_stat_get_wal_senders() WHERE state = 'streaming' AND sync_priority > 0),
+  'replicas', ARRAY(SELECT json_build_object('address', host(client_addr), 'port', client_port) FROM pg_stat_replication
+    WHERE usename = '${replicator}' AND client_addr IS NOT NULL ORDER BY client_addr, client_port),
   'isStalled', EXISTS (SELECT FROM pg_stat_get_activity(NULL) WHERE wait_event = 'SyncRep' AND query_start < now() - interval '3 s'),
   'redo', (pg_control_checkpoint()).redo_lsn,
   'redoTimeline', (pg_control_checkpoint()).timeline_id,

@@ -42,7 +42,7 @@ const follow = (world: World, host: Host, { writer }: Of<'follow'>): void => {
 /** Whether the entry stands there now, and was not there before. */
 export const create = (world: World, host: Host, { key, value }: Of<'create'>['entry']): boolean => {
   const own = key.startsWith('writer/')
-    ? JSON.stringify({ ...JSON.parse(value), terms: keptTerms(world) })
+    ? JSON.stringify({ ...JSON.parse(value), terms: keptTerms(world, JSON.parse(value).terms) })
     : value;
   const text = host.isNext ? written(own, world.rules.next) : own;
   return world.store.create(host.index, key, text, world.now);

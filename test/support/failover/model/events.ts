@@ -1,6 +1,7 @@
 /** What may befall the world of the model, and how a history is played. */
 import * as fc from 'fast-check';
 import { orderSwitchover } from './election.ts';
+import { befallGate, type GateKind, isGateKind } from './gate.ts';
 import { killAgent } from './host.ts';
 import { befallByPerson, type PersonKind } from './promotions.ts';
 import { isSurrounding, type SurroundingKind, surround } from './surroundings.ts';
@@ -27,7 +28,7 @@ export const kinds = [
 ] as const;
 
 export interface Event {
-  readonly kind: (typeof kinds)[number] | PersonKind | SurroundingKind;
+  readonly kind: (typeof kinds)[number] | PersonKind | SurroundingKind | GateKind;
   readonly after: number;
   readonly who: number;
   readonly other: number;
@@ -107,6 +108,7 @@ export const powerOff = (world: World, who: number, backAfter: number): void => 
   Object.assign(host.server, { up: false, open: false });
   host.lease = undefined;
   host.closesAt = undefined;
+  Object.assign(host, { initStalled: undefined, resumesInit: undefined, paused: undefined });
 };
 
 export const befall = (world: World, { kind, who, other }: Event): void => {
@@ -177,6 +179,7 @@ export const befall = (world: World, { kind, who, other }: Event): void => {
       break;
     default:
       if (isSurrounding(kind)) surround(world, host, kind);
+      else if (isGateKind(kind)) befallGate(world, host, kind);
       else befallByPerson(world, host, kind, other);
   }
 };

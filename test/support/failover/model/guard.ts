@@ -3,22 +3,24 @@
  * docs/internals/protocol.md).
  */
 
-import { defaultTerms } from '../../../../src/model/lease.ts';
+import { defaultTerms, enforcement } from '../../../../src/model/lease.ts';
 import { lastKnown } from '../../../../src/model/reading.ts';
 import { renewalFromVoters } from '../../../../src/protocol/lease/decide.ts';
-import { leaseEnd } from '../../../../src/protocol/lease/terms.ts';
+import { fenceTime, leaseEnd } from '../../../../src/protocol/lease/terms.ts';
 import { highestClaim } from '../../../../src/protocol/record/epochs.ts';
 import { newestVoters } from '../../../../src/protocol/record/voters/listed.ts';
 import { takeoverGraceMs } from '../../../../src/protocol/terms/types.ts';
 import { provedByVoters } from '../../../../src/protocol/terms/voters.ts';
+import { mayLapse } from './gate.ts';
 import { type Host, isServing, monoOf, setOpen, trueOf } from './host.ts';
 import { askForLease, lookOf, peersOf } from './look.ts';
 import { keptTerms } from './versions.ts';
 import { stepMs, type World } from './world.ts';
 
-/** From the first fencing step to the last acknowledged write at most F. */
+/** From the first fencing step to the last acknowledged write at most F. Behind the gate, a fence may take its time. */
 export const startClosing = (world: World, host: Host, from: number): void => {
-  if (host.server.open) host.closesAt ??= from + world.chance.number(keptTerms(world).closeMs);
+  const ms = mayLapse(world, host) ? enforcement.lapsing.graceMs : keptTerms(world).closeMs;
+  if (host.server.open) host.closesAt ??= from + world.chance.number(ms);
 };
 
 type Proof = 'higher' | 'none' | number;
@@ -49,7 +51,23 @@ const renew = (world: World, host: Host): void => {
   agent.nextProofAt = world.now + defaultTerms.pollMs;
   const proof = prove(world, host, epoch);
   if (proof === 'higher') startClosing(world, host, world.now);
-  else if (typeof proof === 'number') host.lease = { epoch, end: leaseEnd(proof, defaultTerms) };
+  if (typeof proof !== 'number') return;
+  const lease = { epoch, end: leaseEnd(proof, defaultTerms) };
+  if (host.stallsFor === undefined || !mayLapse(world, host)) host.lease = lease;
+  else host.stalled = { until: world.now + host.stallsFor, lease };
+  host.stallsFor = undefined;
+};
+
+/** Returns whether its agent still stalls. */
+export const writeLate = (world: World, host: Host): boolean => {
+  const { stalled } = host;
+  if (stalled === undefined) return false;
+  if (world.now < stalled.until) return true;
+  const end = world.gate.startsEarly ? stalled.lease.end : leaseEnd(monoOf(host, world.now), defaultTerms);
+  if (host.lease?.epoch === stalled.lease.epoch) host.lease = { ...stalled.lease, end };
+  host.stalled = undefined;
+  world.observe();
+  return false;
 };
 
 /** The keeper of a hung agent asks the others, and keeps the watchdog off. It may stall too. */
@@ -80,7 +98,9 @@ const close = (world: World, host: Host): void => {
 };
 
 export const guard = (world: World, host: Host): void => {
-  if (!isServing(host)) return;
+  if (host.resumesInit && (!isServing(host) || host.lease === undefined))
+    Object.assign(host, { initStalled: undefined, resumesInit: undefined });
+  if (!isServing(host) || (host.initStalled && !host.resumesInit)) return;
   const { agent } = host;
   const { held, leaseCloses } = world.rules;
   if (!agent.alive && host.unguarded) return;
@@ -104,9 +124,8 @@ export const guard = (world: World, host: Host): void => {
     return;
   }
   // A dead agent is noticed; the fencing unit then waits for the lease's end. The watchdog expires W after that at the latest.
-  const noticed = agent.alive
-    ? 0
-    : Math.min(agent.noticedAt, trueOf(host, lease.end) + keptTerms(world).noticeMs);
-  if (monoOf(host, world.now) >= lease.end && world.now >= noticed)
-    startClosing(world, host, Math.max(trueOf(host, lease.end), noticed));
+  const over = fenceTime(lease.end, mayLapse(world, host) && !host.forgotten ? { mayLapse: true } : {});
+  const noticed = agent.alive ? 0 : Math.min(agent.noticedAt, trueOf(host, over) + keptTerms(world).noticeMs);
+  if (monoOf(host, world.now) >= over && world.now >= noticed)
+    startClosing(world, host, Math.max(trueOf(host, over), noticed));
 };

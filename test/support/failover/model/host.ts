@@ -79,7 +79,7 @@ export interface Host {
   readonly index: number;
   readonly id: string;
   readonly rate: number;
-  readonly offset: number;
+  offset: number;
   /** Shares of the steps in which its replica receives, and applies. */
   readonly receives: number;
   readonly applies: number;
@@ -99,6 +99,19 @@ export interface Host {
   overruled: boolean;
   /** Nothing fences its server when its agent is dead, and nothing restarts that agent. */
   unguarded: boolean;
+  /** It was upgraded to an agent with the gate. */
+  gotGate?: true;
+  /** Its systemd starts no unit, and runs no watchdog. `resumesInit`: it is about to go on, with the fence that is overdue. */
+  initStalled?: true | undefined;
+  resumesInit?: true | undefined;
+  /** Its agent will stall between its next renewal and the writing of that, for so many ms. */
+  stallsFor?: number | undefined;
+  /** It is in that stall. `until`: true ms. */
+  stalled?: { readonly until: number; readonly lease: Lease } | undefined;
+  /** True ms. */
+  paused?: { readonly at: number; readonly until: number } | undefined;
+  /** The end of the lease that it had when it was last paused. */
+  pausedWith?: number | undefined;
   readonly server: Server;
   readonly agent: Agent;
   readonly disk: Disk;
@@ -200,6 +213,7 @@ export const startAgent = (host: Host, trueMs: number): void => {
 
 export const killAgent = (host: Host, noticedAt: number, startsAt: number): void => {
   const { agent } = host;
+  host.stalled = undefined;
   Object.assign(agent, {
     alive: false,
     noticedAt,

@@ -13,6 +13,7 @@ import { serverReport } from '../../../../src/protocol/terms/server-report.ts';
 import type { RoleInput } from '../../../../src/protocol/terms/types.ts';
 import { addressOf, serverOf } from '../../builders/mysql.ts';
 import { words } from '../../builders/role.ts';
+import { hasGate } from './gate.ts';
 import { type Host, monoOf } from './host.ts';
 import { lastAnswers, lastRecord } from './news.ts';
 import { heard } from './versions.ts';
@@ -37,7 +38,12 @@ const ageOf = (world: World, host: Host): number => {
 const lastProofOf = ({ agent }: Host): number => agent.proofs.lastBelow(agent.published.acknowledged);
 
 const answersTo = (world: World, host: Host, other: Host): boolean =>
-  other !== host && other.powered && other.agent.alive && !other.deaf && world.linked(host, other);
+  other !== host &&
+  other.powered &&
+  other.agent.alive &&
+  !other.deaf &&
+  !other.stalled &&
+  world.linked(host, other);
 
 /**
  * The question names its epoch. Who answers remembers it, and so does the asker: it is a voter itself. Only the list that it knows
@@ -60,7 +66,7 @@ export const peersOf = (world: World, host: Host): readonly PeerAnswer[] =>
     if (other === host) return [];
     const named = { instance: other.id, address: addressOf(other.id) };
     if (!answersTo(world, host, other)) {
-      const isUp = other.powered && world.linked(host, other) && !other.deaf;
+      const isUp = other.powered && world.linked(host, other) && !other.deaf && !other.stalled;
       return [{ ...named, because: 'silent', ...(!isUp && { unreachable: true }) }];
     }
     const lastProofMs = monoOf(other, world.now) - lastProofOf(other);
@@ -180,6 +186,7 @@ export const lookOf = (world: World, host: Host, how?: 'asking'): RoleInput => {
     ...(claimed === undefined ? {} : { claimed }),
     ...(agent.firstClaim && { firstClaim: agent.firstClaim }),
     ...agent.ordered,
+    ...((hasGate(world, host) || !world.gate.isSeenBeforeClaims) && { hasGate: true }),
     bootstrapTimeoutMs: 900_000,
     gtid: words,
     roleStore: world.rules.roleStore,

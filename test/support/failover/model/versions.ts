@@ -42,6 +42,6 @@ export const heard = (status: PeerStatus, change: Change): Pick<PeerAnswer, 'sta
   return 'v' in read ? { status: read } : read;
 };
 
-/** The terms by which the hosts end their leases. */
-export const keptTerms = ({ rules }: World): HolderTerms =>
-  rules.isSlow ? { ...holderTerms(), noticeMs: 1_500, closeMs: 2_000 } : holderTerms();
+/** The terms by which the hosts end their leases, where they would claim `terms`. */
+export const keptTerms = ({ rules }: World, terms = holderTerms()): HolderTerms =>
+  rules.isSlow ? { ...holderTerms(), noticeMs: 1_500, closeMs: 2_000 } : terms;

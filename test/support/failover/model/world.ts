@@ -6,6 +6,7 @@
 import type { Elects } from '../../../../src/model/election.ts';
 import { defaultTerms } from '../../../../src/model/lease.ts';
 import type { ClaimEntry } from '../../../../src/model/roles.ts';
+import { holderTerms } from '../../../../src/protocol/lease/terms.ts';
 import { decideRole } from '../../../../src/protocol/role/decide.ts';
 import type { RoleDecision, RoleInput } from '../../../../src/protocol/terms/types.ts';
 import { addressOf, openedEntry, serverOf, votersEntry, writerEntry } from '../../builders/mysql.ts';
@@ -14,7 +15,8 @@ import { Arbiter } from './arbiter.ts';
 import { type Chance, chanceOf } from './chance.ts';
 import { cycle } from './cycle.ts';
 import { withElection } from './election.ts';
-import { guard } from './guard.ts';
+import { type GateRules, gateRules, isOnOldLease, resume, takesWrites } from './gate.ts';
+import { guard, writeLate } from './guard.ts';
 import { type Host, isServing, makeHost, monoOf, startAgent, startServer } from './host.ts';
 import { lookOf } from './look.ts';
 import { Store } from './store.ts';
@@ -89,6 +91,7 @@ export class World {
   readonly store: Store;
   readonly arbiter: Arbiter;
   now = 0;
+  gate: GateRules = gateRules;
   /** No pass and no start is slow any more. */
   isCalm = false;
   /** Pairs that do not reach each other, "low-high". */
@@ -118,7 +121,7 @@ export class World {
       JSON.stringify(
         writerEntry(1, 'i-1', {
           baseGtid: 'row',
-          terms: keptTerms(this),
+          terms: keptTerms(this, holderTerms(true, claim.lossless)),
           ...claim,
         }),
       ),
@@ -151,7 +154,7 @@ export class World {
 
   /** What must never happen; looked at after each effect. */
   observe(): void {
-    const open = this.hosts.filter(isServing).map((h) => h.id);
+    const open = this.hosts.filter((h) => takesWrites(this, h) && !isOnOldLease(this, h)).map((h) => h.id);
     if (open.length > 1) this.violations.push(`at ${this.now} ms ${open.join(' and ')} are open`);
   }
 
@@ -220,8 +223,13 @@ export class World {
     this.now += stepMs;
     if (this.rules.elects !== 'first') this.arbiter.step();
     for (const host of this.hosts) {
+      resume(this, host);
       this.work(host);
-      if (!host.powered) continue;
+      if (!host.powered || writeLate(this, host)) continue;
+      if (host.initStalled) {
+        guard(this, host);
+        continue;
+      }
       const isLate = this.isCalm && this.now % longestStartMs === 0;
       if (!host.server.up && (this.chance.happens(0.1) || isLate)) this.start(host);
       if (!host.agent.alive && !host.unguarded && this.now >= host.agent.startsAt) startAgent(host, this.now);
@@ -253,7 +261,7 @@ export class World {
   }
 
   get writer(): Host | undefined {
-    return this.hosts.find(isServing);
+    return this.hosts.find((host) => takesWrites(this, host));
   }
 
   /** The addresses are of the builders; holders are compared whole. */

@@ -41,11 +41,14 @@ const booksAt = ({ there = whole, onReplica = there, ...notes }: End) =>
 
 const all: readonly Guarantee[] = ['lossless', 'async'];
 
+/** The successor still writes after 20 s. */
+const later = { rows: [...rows, row(7, 'b', { at: 20_000 })], there: [...whole, 7] };
+
 describe('the books', () => {
   it.each<readonly [string, End]>([
     ['a row in doubt is nowhere', {}],
     ['a row in doubt is everywhere', { there: [...whole, 3] }],
-    ['the idle client left in time', { idle: { host: 'a', disconnectedAt: 45 } }],
+    ['the idle client left in time', { ...later, idle: { host: 'a', disconnectedAt: 10_000 } }],
     ['the primary stayed, with its idle client', { rows: rows.slice(4), idle: { host: 'b' } }],
     ['the writes moved back', { rows: [...rows, row(7, 'a', { connection: 4 })], there: [...whole, 7] }],
     [
@@ -67,8 +70,8 @@ describe('the books', () => {
     [/of c are not on the primary: 3$/, { onReplica: [...whole, 3] }, all],
     [/^no row was acknowledged$/, { rows: [] }, all],
     [/^a and b .* same time$/, { rows: [...rows, row(7, 'a')], there: [...whole, 7] }, all],
-    [/^a kept an idle client/, { idle: { host: 'a' } }, all],
-    [/^a kept an idle client/, { idle: { host: 'a', disconnectedAt: 55 } }, all],
+    [/^a kept an idle client/, { ...later, idle: { host: 'a' } }, all],
+    [/^a kept an idle client/, { ...later, idle: { host: 'a', disconnectedAt: 21_000 } }, all],
   ])('find %s', (fault, end, broken) => {
     const books = booksAt(end);
     expect(all.filter((one) => faultsIn(books, one).some((found) => fault.test(found)))).toEqual(broken);

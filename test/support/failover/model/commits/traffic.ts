@@ -1,4 +1,5 @@
 /** One step of a server of the model: it takes a commit, receives and acknowledges its source's, and applies. */
+import { isShut } from '../gate.ts';
 import { isServing } from '../host.ts';
 import { logOf, type Member, stopReceiver } from './database.ts';
 import type { CommitWorld } from './world.ts';
@@ -37,7 +38,10 @@ const connect = (member: Member, source: Member): void => {
 export const receive = (world: CommitWorld, member: Member): void => {
   const { server, db } = member;
   const source = world.sourceOf(member);
-  const isLockedOut = db.connection === undefined && source?.db.locked.includes(member.index) === true;
+  const isLockedOut =
+    db.connection === undefined &&
+    source !== undefined &&
+    (source.db.locked.includes(member.index) || isShut(world, source));
   if (source === undefined || !server.replicates || isLockedOut) {
     db.connection = undefined;
     db.failed ||= server.replicates;
