@@ -102,7 +102,8 @@ export const start = async (machine: Machine): Promise<void> => {
   // Its own session: a terminal's interrupt ends the test, which then ends its hosts in order.
   const child = spawn(command, args, { env, cwd: '/', detached: true, stdio: ['ignore', log, log] });
   closeSync(log);
-  child.once('exit', keepAgentPriority(bed, host.name)).unref();
+  child.unref();
+  keepAgentPriority(bed, host.name, child);
   await awaitLeader(machine);
 };
 

@@ -1,7 +1,8 @@
 /** `npm run bed` leaves a bed behind that later commands find, and takes it away again. */
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { processesOfUnit } from '../../../lab/bed/cgroup.ts';
 import { ensureBedTools, sweepBed } from '../../../lab/bed/index.ts';
 import { run } from '../../../lab/bed/run.ts';
 
@@ -25,6 +26,14 @@ describe('npm run bed', () => {
     expect(exec).toMatchObject({ code: 5, stdout: 'host2\n' });
     expect((await bed('logs', ...named, 'host1')).stdout).toContain('Startup finished in');
     expect((await bed('list')).stdout).toContain('bed it-cli: stays until down');
+
+    // It starts after the command that booted its host has ended.
+    const asAgent = `printf '[Service]\\nNice=-7\\nExecStart=sleep infinity\\n' >/etc/systemd/system/hostkeel.service
+      systemctl daemon-reload; systemctl restart hostkeel`;
+    expect(await bed('exec', ...named, 'host1', '--', 'sh', '-ec', asAgent)).toMatchObject({ code: 0 });
+    const groupOfAgent = () =>
+      readFileSync(`/proc/${processesOfUnit('it-cli', 'host1', 'hostkeel.service')[0]}/autogroup`, 'utf8');
+    await expect.poll(groupOfAgent, { timeout: 10_000 }).toContain('nice -7');
 
     const write = () =>
       bed('exec', ...named, 'host1', '--', 'sh', '-c', 'head -c 99999 /dev/zero >/root/file');
