@@ -65,6 +65,8 @@ export interface HealthSummary {
   /** Nothing would fence the server if its agent died, so the server gets no lease. */
   readonly unfenced?: true;
   readonly lease?: 'held' | 'lost';
+  /** The instances whose agents do not answer this one. */
+  readonly misses?: readonly string[];
   /** The target instance of a switchover that was requested on this host. */
   readonly switchesTo?: string;
   /** On the primary of a cluster that has yet to change over: why a new host might not get this release. */

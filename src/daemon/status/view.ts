@@ -119,7 +119,14 @@ const aboutOwn = (
     oldImage: oldImage?.(),
   });
   const image = imageBuiltAt && imageAge(imageBuiltAt, clock.now().wall, agent.config.host.imageMaxAgeMs);
-  return { about: { ...arbiter.amend(starts.amend(summary)), ...(image && { image }) } };
+  const misses = (facts?.peers ?? []).filter(({ status }) => !status).map(({ instance }) => instance);
+  return {
+    about: {
+      ...arbiter.amend(starts.amend(summary)),
+      ...(image && { image }),
+      ...(misses.length > 0 && { misses }),
+    },
+  };
 };
 
 const newsOf = ({ news, agent }: ViewDeps): Pick<OwnView, 'news'> => {

@@ -59,6 +59,7 @@ const shown: { readonly [K in 'about' | 'reasons' | 'serving']: Check } = {
     lease: oneOf(undefined, 'held', 'lost'),
     checks: listOf(having({ ...ofCheck, level: isText, parts: maybeTexts })),
     ended: maybeTexts,
+    misses: maybeTexts,
     pending: maybeTexts,
     scheduled: absentOr(listOf(having({ unit: isText, opens: isTime, closes: isTime }))),
     stages: listOf(having({ name: isText, result: isText, waitsFor: maybeText })),

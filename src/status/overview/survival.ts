@@ -3,7 +3,7 @@
 import type { Block } from '../../model/drill.ts';
 import { docPage, runCycle } from '../../model/remedies.ts';
 import { electedLate } from '../../operations/drill/backstop.ts';
-import { outlookOf } from '../../operations/drill/decide.ts';
+import { type Outlook, outlookOf } from '../../operations/drill/decide.ts';
 import { quorumOf } from '../../protocol/record/digest.ts';
 import { notLosslessYet } from '../../protocol/succession/election/outage.ts';
 import { adminPortReport } from '../../protocol/terms/admin-port-report.ts';
@@ -56,6 +56,10 @@ const withoutRaft = (
   return { because, remedy: onFirst(runCycle, lacking), part: 'raft', instances: idsOf(replicas) };
 };
 
+const outlookFor = ({ failover, facts, own }: OverviewInput, down?: Block): Outlook =>
+  outlookOf({ ...failover, facts, own }, down);
+
+/** It counts every replica that does not answer as lost. */
 const foreseen = (input: OverviewInput, replicas: readonly Server[], voters: number): Survival => {
   const no = (
     because: string,
@@ -83,7 +87,7 @@ const foreseen = (input: OverviewInput, replicas: readonly Server[], voters: num
       ? { ...no('no replica applies what it receives, and a successor must', 'servers'), survives: undefined }
       : no('no replica has what the primary writes', 'servers');
   const down = withoutRaft(input, replicas, voters);
-  const outlook = outlookOf({ ...input.failover, facts: input.facts, own: input.own }, down);
+  const outlook = outlookFor(input, down);
   const [block] = outlook.kind === 'seen' ? outlook.blocks : [];
   if (block !== undefined) return { survives: false, reason: block };
   const backstop = outlook.kind === 'seen' ? outlook.backstop : undefined;
@@ -106,6 +110,46 @@ const foreseen = (input: OverviewInput, replicas: readonly Server[], voters: num
   if (outlook.doubt !== undefined) return { survives: undefined, reason: outlook.doubt };
   if (backstop === undefined) return { survives: true };
   return { survives: true, late: { reason: electedLate(backstop), isUnknown: !backstop.arbiter && !down } };
+};
+
+/**
+ * The replicas that do not answer this host, and may still take part in a failover. Either another replica does not miss them, or they
+ * are a majority by themselves, and this host may be the one that is cut off.
+ */
+const outOfSight = (replicas: readonly Server[], voters: number): readonly Server[] => {
+  const silent = replicas.filter(
+    ({ host }) => host.status === undefined && host.member.machine === undefined,
+  );
+  const beyond = silent.filter(({ host }) => host.isUnreachable);
+  const views = replicas.flatMap(({ host }) => (host.self ? [] : (host.status?.about ?? [])));
+  return silent.filter(
+    (one) =>
+      views.some(({ misses }) => !misses?.includes(one.host.member.id)) ||
+      (beyond.includes(one) && beyond.length >= quorumOf(voters)),
+  );
+};
+
+/** The forecast, without a denial that rests on replicas which this host cannot see. */
+const asFarAsSeen = (input: OverviewInput, replicas: readonly Server[], voters: number): Survival => {
+  const survival = foreseen(input, replicas, voters);
+  const unseen = outOfSight(replicas, voters);
+  const ids = idsOf(unseen);
+  const restsOnUnseen = ({ instances = [] }: Block): boolean => instances.some((id) => ids.includes(id));
+  if (!('reason' in survival) || !restsOnUnseen(survival.reason)) return survival;
+  if (replicas.filter(({ host }) => canVote(host)).length + unseen.length < quorumOf(voters)) return survival;
+  const outlook = outlookFor(input);
+  const certain = outlook.kind === 'seen' ? outlook.blocks.find((block) => !restsOnUnseen(block)) : undefined;
+  if (certain !== undefined) return { survives: false, reason: certain };
+  const names = unseen.map(({ host }) => host.name).join(', ');
+  return {
+    survives: undefined,
+    reason: {
+      because: `this host gets no answer from ${names}, which the other replicas may still reach`,
+      remedy: 'agent status # on a host that reaches all members',
+      part: 'agents',
+      instances: ids,
+    },
+  };
 };
 
 /** PostgreSQL's agent and replicas log in as WAL senders, which `max_connections` does not count. */
@@ -140,7 +184,7 @@ export const survivalOf = (input: OverviewInput, replicas: readonly Server[], vo
     return { survives: false, intended: notLosslessYet };
   const primaries = hostsOf(input).filter(({ status }) => status?.serving?.primary === true);
   const needed = [...replicas.map(({ host }) => host), ...primaries];
-  return withoutAdminPort(needed) ?? foreseen(input, replicas, voters);
+  return withoutAdminPort(needed) ?? asFarAsSeen(input, replicas, voters);
 };
 
 /** `losses`: what a failover would give up. */

@@ -3,7 +3,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type Cluster, hurried, layCluster, postgresqlYaml } from '../../../lab/cluster/cluster.ts';
 import { updatablePostgresqlImage } from '../../../lab/cluster/images.ts';
-import { sql } from '../../../lab/cluster/look.ts';
+import { sql, untilAnswered } from '../../../lab/cluster/look.ts';
 import { withLogicalWal } from '../../../lab/soak/consumer.ts';
 import { fillsOf, patiently, rolesOf, succeeds, underLoad } from '../../support/postgresql/cluster.ts';
 
@@ -34,6 +34,15 @@ it('loses the primary and one of the two replicas with its last commits at once'
     await load.untilAcknowledged(Date.now(), replicas);
     await Promise.all(lost.map((host) => host.boot()));
   });
+});
+
+it('a primary that is cut off from two replicas says that it cannot tell whether its loss would be survived', async () => {
+  const [primary, ...replicas] = await rolesOf(cluster.hosts);
+  const names = replicas.slice(0, 2).map(({ name }) => name);
+  await cluster.bed.partition([primary.name], names);
+  const unknown = `may or may not be survived: this host gets no answer from ${names.join(', ')}`;
+  await untilAnswered(primary, ['status'], 1, unknown);
+  await cluster.bed.heal();
 });
 
 it('rewinds a primary that was cut off', async () => {

@@ -116,8 +116,13 @@ export const placedIn = (zones: string, third: Partial<Member> = {}): State => {
 
 export const inputIn = (state: State = {}): OverviewInput => {
   const { self = 'i-1', hosts = {}, profiles = { mysql: 'mysql', orchestrator: 'orchestrator' } } = state;
-  const told = (id: string): PeerStatus | undefined =>
-    hosts[id] === 'silent' ? undefined : statusIn(id, hosts[id], state.durability);
+  const misses = by.ids.filter((id) => hosts[id] === 'silent');
+  const told = (id: string): PeerStatus | undefined => {
+    const forced = hosts[id];
+    if (forced === 'silent') return undefined;
+    const about = { ...(misses.length > 0 && { misses }), ...forced?.about };
+    return statusIn(id, { ...forced, about }, state.durability);
+  };
   const others = by.ids.filter((id) => id !== self);
   const own = told(self) ?? statusIn(self);
   const servers = by.ids.map((id) => seen(id, id === 'i-1' ? undefined : 'i-1', { readOnly: id !== 'i-1' }));
