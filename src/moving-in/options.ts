@@ -16,6 +16,8 @@ export interface CutoverOptions extends BackupOptions {
   readonly accepts: readonly string[];
   readonly waitMs: number;
   readonly overview: Overview;
+  /** Has the agent begin a pass. */
+  readonly wake: () => Promise<unknown>;
   readonly doing: (line: string) => void;
 }
 

@@ -1,32 +1,17 @@
-/** Ends a cluster's time as a standby, or begins it. Each is one transaction, and the agent finishes what an interruption leaves. */
+/** The checks before a cutover or a demotion, and the order by which the agent carries it out. */
 import { readingStart } from '../../backup/mysql/table/definition.ts';
-import { withSession } from '../../host/sql/mysql2.ts';
 import type { SqlEndpoint } from '../../host/sql/port.ts';
 import { again, poll } from '../../lib/poll.ts';
+import { type CutoverOrder, orderMs } from '../../model/cutover-order.ts';
 import { OperatorError } from '../../model/errors.ts';
 import type { Objection } from '../../model/switchover.ts';
-import { isWritable } from '../../services/mysql/contents/desired/steps.ts';
-import { eventsQuestion, noteStatements, readEvents } from '../../services/mysql/contents/events.ts';
+import { eventsQuestion, readEvents } from '../../services/mysql/contents/events.ts';
 import { qualified } from '../../services/mysql/contents/names.ts';
-import { when } from '../../services/mysql/dialect/conditional.ts';
 import type { ServerState } from '../../services/mysql/observed.ts';
 import { executedIn, executedQuery } from '../../services/mysql/source/observe.ts';
 import type { SourceSurvey } from '../../services/mysql/source/observed.ts';
-import {
-  accountsTable,
-  createStandbyTable,
-  ensure,
-  exclusively,
-  hasTable,
-  isLeading,
-  letRootWrite,
-  onLink,
-  removeLink,
-  setLead,
-  setReadOnly,
-  standbyTable,
-  texts,
-} from '../../services/mysql/source/statements.ts';
+import { texts } from '../../services/mysql/source/statements.ts';
+import { finishMs, type Orders, unfinished } from '../order.ts';
 import {
   positionObjections,
   positionOf,
@@ -85,71 +70,72 @@ export const untilArrived = async (
   });
 };
 
-/** Waits for the applier, with the receiver stopped. */
-const applyReceived = (sides: Sides, acceptsError: boolean): Promise<void> =>
-  poll({ everyMs: pollMs, signal: sides.ctx.signal }, async () => {
-    const link = (await sides.server()).standby?.link;
-    if (link === undefined || link.received === 'applied') return undefined;
-    if (link.sql === 'stopped' && acceptsError) return undefined;
-    if (link.sql === 'stopped')
-      throw new OperatorError(
-        'failed',
-        `replication from the source has stopped: ${link.error}`,
-        'agent status',
-      );
-    return again;
-  });
+type Events = NonNullable<CutoverOrder['events']>;
 
-/** Replication does not carry whether an event is enabled. These statements note it, and the agent then sets each status. */
-export const eventNotes = async (
-  { sql, ctx, here }: Sides,
-  source: SqlEndpoint,
-): Promise<readonly string[]> => {
+/** Replication does not carry whether an event is enabled. The cutover notes it, and the agent then sets each status. */
+export const eventStatuses = async ({ sql, ctx, here }: Sides, source: SqlEndpoint): Promise<Events> => {
   const questions = texts(readingStart, eventsQuestion);
   const [[, theirs = []], [, ours = []]] = await Promise.all([
     sql.query(source, questions, ctx),
     here(questions),
   ]);
   const statuses = new Map(readEvents(theirs, []).all.map((event) => [qualified(event), event.enabled]));
-  const all = readEvents(ours, []).all.flatMap((event) => {
+  return readEvents(ours, []).all.flatMap((event) => {
     const enabled = statuses.get(qualified(event));
-    return enabled === undefined ? [] : { ...event, enabled };
+    return enabled === undefined ? [] : { id: event.id, enabled };
   });
-  return noteStatements({ all, stale: [], isSearching: false });
+};
+
+/** Rejects once the server is fenced. */
+const stillPrimary = async (sides: Sides): Promise<ServerState> => {
+  const own = await sides.server();
+  if (own.readOnly)
+    throw new OperatorError('unavailable', 'this server is no longer the primary', 'agent status');
+  return own;
+};
+
+/** The position from which another server would replicate on. */
+const lastPosition = async ({ here, dialect: { name } }: Sides): Promise<string> => {
+  const question = name === 'mariadb' ? 'SELECT @@global.gtid_binlog_pos AS executed' : executedQuery(name);
+  return executedIn((await here(texts(question)))[0]);
 };
 
 /**
- * Returns the last position that came from the source. `notes` run once the cluster is no standby. A fence ends this session, as it
- * ends any client's.
+ * Orders the cutover, and returns the last position that came from the source once the server is writable. An order holds for one
+ * position, so it is renewed while the applier works.
  */
 export const cutOver = (
   sides: Sides,
-  table: string,
+  orders: Orders,
   isGone: boolean,
-  notes: readonly string[] = [],
-): Promise<string> =>
-  withSession({ socket: sides.options.socket }, sides.ctx.signal, async ({ ask }) => {
-    const { name, makeWritable } = sides.dialect;
-    const leads = ensure(isLeading(name), 'this server is no longer the primary');
-    await ask(...exclusively(`${isLeading(name)} AND ${hasTable(table)}`));
-    if ((await sides.server()).standby?.link !== undefined) {
-      await ask(onLink(name, 'STOP', 'IO_THREAD'));
-      await applyReceived(sides, isGone);
-      await ask(...removeLink(name));
-    }
-    const position = executedIn(
-      await ask(name === 'mariadb' ? 'SELECT @@global.gtid_binlog_pos AS executed' : executedQuery(name)),
-    );
-    await ask(
-      ...leads,
-      ...letRootWrite(name),
-      `DROP TABLE IF EXISTS hostkeel.${table}, hostkeel.${accountsTable(table)}`,
-      ...notes,
-      ...leads,
-      ...makeWritable,
-    );
-    return position;
-  });
+  events: Events = [],
+): Promise<string> => {
+  let ordered: { readonly executed: string; readonly position: string; readonly at: number } | undefined;
+  let waitsSince = performance.now();
+  return poll({ everyMs: pollMs, signal: sides.ctx.signal }, async () => {
+    const { standby, leads, executed } = await stillPrimary(sides);
+    if (standby === undefined && !leads) return ordered?.position ?? lastPosition(sides);
+    const link = standby?.link;
+    if (!isGone && link?.io === 'stopped' && link.sql === 'stopped' && link.received !== 'applied')
+      throw new OperatorError(
+        'failed',
+        `replication from the source has stopped: ${link.error}`,
+        'agent status',
+      );
+    const at = performance.now();
+    // One transaction of the source may take any time to apply.
+    const applies = link?.io === 'stopped' && link.sql === 'running' && link.received === 'pending';
+    if (applies) waitsSince = at;
+    if (at - waitsSince >= finishMs) throw unfinished(false);
+    if (executed === ordered?.executed && at - ordered.at < orderMs / 3) return again;
+    const position = await lastPosition(sides);
+    // Both were read before the cutover's transaction only if the table is still there afterwards.
+    if ((await sides.server()).standby === undefined) return again;
+    ordered = { executed, position, at };
+    await orders.leave({ standby: false, executed, isGone, events });
+    return again;
+  }).finally(orders.withdraw);
+};
 
 /** How far the other cluster may be behind at a demotion, ms. */
 const successorLagMs = 5_000;
@@ -167,19 +153,17 @@ export const untilSuccessorReady = (sides: Sides, before: string): Promise<reado
     return found.length === 0 || isLast ? found : again;
   });
 
-/** The table comes first, so that the other cluster sees no demoted primary before its last transaction. */
-export const demote = async (
-  { here, dialect: { name } }: Sides,
-  identity: NonNullable<ServerState['identity']>,
-): Promise<void> => {
-  await here([
-    ...exclusively(isWritable),
-    [createStandbyTable(standbyTable(identity))],
-    ...ensure(isWritable, 'this server is no longer the primary'),
-    ...texts(
-      ...when("@@global.event_scheduler = 'ON'", 'SET GLOBAL event_scheduler = OFF'),
-      setLead(name, true),
-      setReadOnly(name),
-    ),
-  ]);
+/** Orders the demotion, and returns once the server is read-only. */
+export const demote = async (sides: Sides, orders: Orders): Promise<void> => {
+  try {
+    await orders.leave({ standby: true });
+    await poll({ everyMs: pollMs, withinMs: finishMs, signal: sides.ctx.signal }, async (isOver) => {
+      const { standby } = await stillPrimary(sides);
+      if (standby?.takesWrites === false) return undefined;
+      if (isOver()) throw unfinished(true);
+      return again;
+    });
+  } finally {
+    await orders.withdraw();
+  }
 };

@@ -15,8 +15,9 @@ import { type SourceEndpoint, sourceEndpoints, surveySource } from '../../servic
 export const openSides = async ({ paths, env, signal }: BackupOptions) => {
   const { adapters, agent } = await openAgent({ paths, env });
   const { ports, config, identity } = await agent.assembly(signal);
-  const service = Object.values(config.services).find(({ profile }) => profile === 'mysql');
-  const options = service && optionsSchema.parse(service.options);
+  const [service = '', configured] =
+    Object.entries(config.services).find(([, { profile }]) => profile === 'mysql') ?? [];
+  const options = configured && optionsSchema.parse(configured.options);
   const source = options?.source;
   if (options === undefined || source === undefined)
     throw new OperatorError(
@@ -33,6 +34,7 @@ export const openSides = async ({ paths, env, signal }: BackupOptions) => {
   const seen = { at, identity: known(identity, at), secrets: known(secret, at) };
   const endpoints = await sourceEndpoints(source, options.tls, seen, ports.service);
   return {
+    service,
     options,
     source,
     dialect,

@@ -6,10 +6,11 @@ import type { ServerState } from '../../services/mysql/observed.ts';
 import { sortDifferences } from '../accept.ts';
 import { comparisonObjections, forgetComparison, saveComparison, savedComparison } from '../comparison.ts';
 import { type CutoverOptions, type Outcome, requirePrimary, withoutSourceObjections } from '../options.ts';
+import { ordersTo } from '../order.ts';
 import type { Comparison, CutoverReport, Difference } from '../report.ts';
 import { privilegedWriters, readAccounts } from './accounts.ts';
 import { compare, compareVariables, type Pair } from './compare.ts';
-import { cutOver, demote, eventNotes, untilArrived, untilSuccessorReady } from './cutover.ts';
+import { cutOver, demote, eventStatuses, untilArrived, untilSuccessorReady } from './cutover.ts';
 import { leftBehind } from './left-behind.ts';
 import { goneObjections, stallObjections } from './objections.ts';
 import { openSides, reachSource, type Sides } from './open.ts';
@@ -87,8 +88,8 @@ const fromLiveSource: Job = async (options, sides, own) => {
   const reasons = [...unequal, ...(await untilArrived(sides, waitMs, options.doing, writers.length > 0))];
   if (reasons.length > 0) return { result: 'refused', reasons, ...about };
   if (!options.goes) return { result: 'planned', ...about };
-  const notes = plain && source ? await eventNotes(sides, source) : [];
-  const position = await cutOver(sides, standby.table, false, notes);
+  const events = plain && source ? await eventStatuses(sides, source) : [];
+  const position = await cutOver(sides, ordersTo(sides.service, options), false, events);
   const wayBack = wayBackTo({
     dialect: sides.dialect.name,
     port: sides.options.port,
@@ -102,7 +103,8 @@ const fromLiveSource: Job = async (options, sides, own) => {
   return { result: 'done', ...about, position, ...(standby.ownAccounts && { wayBack }) };
 };
 
-const fromLostSource: Job = async ({ goes, overview: { source } }, sides, own) => {
+const fromLostSource: Job = async (options, sides, own) => {
+  const { source } = options.overview;
   const { standby, executed } = own;
   if (standby === undefined) return { result: 'unchanged' };
   const reasons = [...stallObjections(own), ...goneObjections(await sides.survey())];
@@ -112,12 +114,13 @@ const fromLostSource: Job = async ({ goes, overview: { source } }, sides, own) =
     missing: source?.missing,
     applierError: standby.link?.applierError || undefined,
   };
-  return goes
-    ? { result: 'done', givenUp, position: await cutOver(sides, standby.table, true) }
+  return options.goes
+    ? { result: 'done', givenUp, position: await cutOver(sides, ordersTo(sides.service, options), true) }
     : { result: 'planned', givenUp, position: executed };
 };
 
-const toStandby: Job = async ({ goes, overview }, sides, own) => {
+const toStandby: Job = async (options, sides, own) => {
+  const { goes, overview } = options;
   if (own.standby !== undefined || own.identity === undefined) return { result: 'unchanged' };
   const reasons = [
     ...stallObjections(own),
@@ -125,7 +128,7 @@ const toStandby: Job = async ({ goes, overview }, sides, own) => {
     ...withoutSourceObjections(overview),
   ];
   if (reasons.length > 0) return { result: 'refused', reasons };
-  if (goes) await demote(sides, own.identity);
+  if (goes) await demote(sides, ordersTo(sides.service, options));
   return { result: goes ? 'done' : 'planned' };
 };
 

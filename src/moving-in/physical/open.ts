@@ -1,10 +1,8 @@
-/** Gives the jobs of a physical standby this host's server, its agent's order, and the other cluster. */
-import { rm } from 'node:fs/promises';
+/** Gives the jobs of a physical standby this host's server and the other cluster. */
 import { openAgent } from '../../daemon/wiring/open.ts';
-import { replaceFile } from '../../host/files/atomic.ts';
 import { OperatorError } from '../../model/errors.ts';
 import { docPage } from '../../model/remedies.ts';
-import type { CutoverOrder, Survey } from '../../services/postgresql/cluster/observed.ts';
+import type { Survey } from '../../services/postgresql/cluster/observed.ts';
 import { memberPlacesOf } from '../../services/postgresql/cluster/places.ts';
 import { readServerState } from '../../services/postgresql/cluster/server-state.ts';
 import { optionsSchema } from '../../services/postgresql/options.ts';
@@ -32,7 +30,7 @@ export const openSides = async ({ paths, env, signal }: CutoverOptions) => {
       'the configuration has no physical source',
       `set source (${docPage('postgresql/region')})`,
     );
-  const { target, cutover: orderPath } = memberPlacesOf(input);
+  const { target } = memberPlacesOf(input);
   const { processes } = ports;
   const ctx = { signal, deadlineMs: 10_000 };
   const [[row] = []] = await ports.sql.query(
@@ -50,6 +48,7 @@ export const openSides = async ({ paths, env, signal }: CutoverOptions) => {
     return code === noResponse ? [] : [host];
   };
   return {
+    service: input.service,
     /** Undefined while it restarts. */
     server: () => readServerState(input, ports, ctx).catch(() => undefined),
     /** It does not wait for the other servers once the answers so far are `enough`. */
@@ -71,9 +70,6 @@ export const openSides = async ({ paths, env, signal }: CutoverOptions) => {
     },
     /** Also those that refuse the login. */
     alive: async () => (await Promise.all(source.hosts.map(ifAlive))).flat(),
-    order: (order: CutoverOrder) =>
-      replaceFile(orderPath, JSON.stringify(order), { mode: 0o600, uid: 0, gid: 0 }),
-    withdraw: () => rm(orderPath, { force: true }),
   };
 };
 

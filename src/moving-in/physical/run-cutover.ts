@@ -8,50 +8,38 @@ import { inProtocol } from '../../services/postgresql/cluster/reports.ts';
 import { primaryIn } from '../../services/postgresql/standby/link.ts';
 import type { CutoverOptions } from '../options.ts';
 import { type Outcome, requirePrimary, withoutSourceObjections } from '../options.ts';
+import { finishMs, ordersTo, unfinished } from '../order.ts';
 import type { CutoverReport } from '../report.ts';
 import { positionObjections, successorObjections, writeObjections } from './objections.ts';
 import type { Sides } from './open.ts';
 import { openSides } from './open.ts';
 
-interface Options extends CutoverOptions {
-  /** Has the agent begin a cycle. */
-  readonly wake: () => Promise<unknown>;
-}
-
-type Job = (options: Options, sides: Sides, own: ServerState) => Promise<Outcome>;
+type Job = (options: CutoverOptions, sides: Sides, own: ServerState) => Promise<Outcome>;
 
 const pollMs = 200;
-/** For the standby to catch up before and after a demotion, for the agent to take an order, and to finish; ms. */
-const limitMs = { lag: 5_000, catchUp: 30_000, order: 30_000, finish: 120_000 };
+/** For the standby to catch up before and after a demotion, ms. */
+const limitMs = { lag: 5_000, catchUp: 30_000 };
 
 const isWritable = ({ readOnly, standbyNames, acknowledgers }: ServerState): boolean =>
   !readOnly && (standbyNames === '' || acknowledgers > 0);
 
 /** Returns the server once it has its new role. */
-const carryOut = async (
-  { overview, signal, wake }: Options,
-  sides: Sides,
-  standby: boolean,
-): Promise<ServerState> => {
-  await sides.order({ v: 1, epoch: overview.epoch ?? 0, standby, until: Date.now() + limitMs.order });
+const carryOut = async (options: CutoverOptions, sides: Sides, standby: boolean): Promise<ServerState> => {
+  const orders = ordersTo(sides.service, options);
   try {
-    await wake();
-    return await poll({ everyMs: pollMs, withinMs: limitMs.finish, signal }, async (isOver) => {
+    await orders.leave({ standby });
+    return await poll({ everyMs: pollMs, withinMs: finishMs, signal: options.signal }, async (isOver) => {
       const own = await sides.server();
       if (own !== undefined && (standby ? own.leads !== undefined : isWritable(own))) return own;
       if (!isOver()) return again;
-      throw new OperatorError(
-        'tempfail',
-        `this server ${standby ? 'is no standby' : 'takes no commits'} yet`,
-        'agent status says what it waits for; if nothing has begun, run this again',
-      );
+      throw unfinished(standby);
     });
   } finally {
-    await sides.withdraw();
+    await orders.withdraw();
   }
 };
 
-const cutOver = async (options: Options, sides: Sides, own: ServerState): Promise<Outcome> => {
+const cutOver = async (options: CutoverOptions, sides: Sides, own: ServerState): Promise<Outcome> => {
   if (!options.goes) return { result: 'planned', position: own.executed };
   const { executed } = await carryOut(options, sides, false);
   return { result: 'done', position: showPosition(spansOf(executed)?.slice(0, -1) ?? []) };
@@ -109,7 +97,7 @@ const toStandby: Job = async (options, sides, own) => {
   return { result: goes ? 'done' : 'planned' };
 };
 
-export const runCutover = async (options: Options): Promise<CutoverReport> => {
+export const runCutover = async (options: CutoverOptions): Promise<CutoverReport> => {
   const { action, overview, isGone } = options;
   if (action === 'check')
     throw new OperatorError(

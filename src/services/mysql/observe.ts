@@ -39,7 +39,7 @@ import { withStandstill } from './replication/standstill.ts';
 import { beginWatch } from './replication/watched.ts';
 import { readServerState } from './server-state.ts';
 import { observeSettings } from './settings/observe-settings.ts';
-import { observeSourceServers } from './source/observe.ts';
+import { observeOutside } from './source/observe.ts';
 import { observeTls } from './tls/observe.ts';
 import { observeNewerSeries, observeUpgrade } from './upgrade/observe.ts';
 
@@ -285,7 +285,7 @@ export const observe = async (
       ? {
           ...(blockers && { blockers }),
           ...(applierBlockers && { applierBlockers }),
-          ...observeSourceServers(options, base, ports, whole.value),
+          ...(await observeOutside(input, base, ports, whole.value)),
           ...(isMember && { equipment: observeEquipment(ports.sql, options.socket, base.at.mono) }),
           ...(seen && isMember && (await observeLockout(options, base, ports, seen, ctx))),
           ...(seen && (await observeWitness(input, base, toMembers, seen, ctx))),

@@ -1,6 +1,7 @@
 /** A cluster of one MariaDB is filled from a plain server, follows it, is compared with it, and cuts over. */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { ensureMariadbPlugins } from '../../../lab/apt.ts';
 import { sourceAccount, sourceLogin } from '../../../lab/cluster/standby.ts';
@@ -20,7 +21,11 @@ import { optionsSchema } from '../../../src/services/mysql/options.ts';
 import { guarded } from '../../../src/services/mysql/replication/guarded.ts';
 import { readServerState } from '../../../src/services/mysql/server-state.ts';
 import { surveySource } from '../../../src/services/mysql/source/observe.ts';
-import { createStandbyTable, standbyTable } from '../../../src/services/mysql/source/statements.ts';
+import {
+  createStandbyTable,
+  removeLink,
+  standbyTable,
+} from '../../../src/services/mysql/source/statements.ts';
 import { tlsPaths } from '../../../src/tls/member-paths.ts';
 import { bundle, config, members, serverOf } from '../../support/builders/mysql.ts';
 import { type Alone, startAlone } from '../../support/mysql/alone.ts';
@@ -57,6 +62,7 @@ const identity = { cluster: 'orders', incarnation: 'inc-1' };
 const table = standbyTable(identity);
 
 const sides: Sides = {
+  service: 'mysql',
   options: optionsSchema.parse(given),
   source,
   dialect,
@@ -138,6 +144,13 @@ const passUntil = async (what: string, isSo: () => Promise<boolean>): Promise<vo
   );
 };
 
+/** The agents work until the command has ended. */
+const withAgents = async <T>(command: Promise<T>): Promise<T> => {
+  const over = command.then(Boolean, Boolean).then(() => true);
+  await passUntil('the command has ended', () => Promise.race([over, sleep(20, false)]));
+  return command;
+};
+
 const untilFollowed = async (): Promise<void> => {
   const question = 'SELECT COUNT(*) AS n, @@gtid_binlog_state AS state FROM shop.orders';
   await plain.query([insert]);
@@ -208,7 +221,7 @@ it('cannot cut over once it is fenced, and follows again afterwards', async () =
   const server = guarded.serverToGuard(input, facts, facts.observed['mysql'] as Observed);
   if (typeof server !== 'object') throw new Error('the primary of a standby is not guarded');
   expect((await fenceServer(server, host.ladder, 60_000)).by).toBe('read_only');
-  await expect(cutOver(sides, table, true)).rejects.toThrow('the role of this server has just changed');
+  await expect(cutOver(sides, host.orders, true)).rejects.toThrow('this server is no longer the primary');
   await passUntil('it has left the source', async () => (await sides.server()).standby?.link === undefined);
   await untilFollowed();
 }, 240_000);
@@ -225,7 +238,17 @@ it('finds rounded and changed values under load, and nothing else', async () => 
   expect(await differences()).toMatchObject([{ name: '`shop`.`orders`', kind: 'rows' }]);
 }, 240_000);
 
-it('cuts over only from a read-only source', async () => {
+it('gives up nothing that its applier has failed on, and follows again once the order is withdrawn', async () => {
+  await host.query('SET STATEMENT sql_log_bin = 0 FOR INSERT INTO shop.floats VALUES (2, 0)');
+  await plain.query(['INSERT INTO shop.floats VALUES (2, 0)']);
+  await until('the applier has failed', async () => (await sides.server()).standby?.link?.sql === 'stopped');
+  await expect(withAgents(cutOver(sides, host.orders, false))).rejects.toThrow(/has stopped: .*Duplicate/);
+  await expect(asApp(insert)).rejects.toThrow('1290');
+  await host.query('SET STATEMENT sql_log_bin = 0 FOR DELETE FROM shop.floats WHERE id = 2');
+  await untilFollowed();
+}, 240_000);
+
+it('cuts over only from a read-only source, and only by its agent under a lease', async () => {
   expect(await untilArrived(sides, 0, () => undefined)).toMatchObject([
     { because: `${endpoint.host} is writable` },
   ]);
@@ -235,9 +258,16 @@ it('cuts over only from a read-only source', async () => {
     'SELECT @@gtid_binlog_pos AS position',
   ]);
   expect(await untilArrived(sides, 60_000, () => undefined)).toEqual([]);
-  expect(await cutOver(sides, table, false)).toBe(position);
+  const command = cutOver(sides, host.orders, false, [{ id: 'e'.repeat(64), enabled: true }]);
+  host.daemon = { lease: { kind: 'none', because: 'no voter answers' } };
+  await passUntil('it waits for a lease', async () =>
+    /a lease for epoch/.test(JSON.stringify(await host.pass())),
+  );
+  await expect(asApp(insert)).rejects.toThrow('1290');
+  host.daemon = {};
+  expect(await withAgents(command)).toBe(position);
   await asApp(insert);
-  await passUntil('it is an ordinary primary', async () => (await sides.server()).leads === undefined);
+  expect(await host.query('SELECT enabled FROM hostkeel.event')).toEqual([[{ enabled: 1 }]]);
 }, 240_000);
 
 it('finishes a demotion and a cutover that ended after their transaction', async () => {
@@ -284,6 +314,7 @@ it('is the source of a second cluster, hands over to it, and takes over when tha
     options: optionsSchema.parse(options),
     endpoints,
     source: options.source,
+    here: (statements) => sql.query({ socket: own.socket }, statements, ctx),
     server: () => readServerState({ sql }, dialect, { socket: own.socket, start: '', boot: '' }, ctx),
     survey: (some = endpoints) => surveySource(sql, some, signal),
   };
@@ -310,17 +341,21 @@ it('is the source of a second cluster, hands over to it, and takes over when tha
   );
   expect((await untilArrived(theirs, 0, () => undefined))[0]?.remedy).toContain('--demote');
   host.configure({ source: { hosts: [there], port } });
-  await demote(sides, identity);
+  await withAgents(demote(sides, host.orders));
   await expect(asApp(insert)).rejects.toThrow('1290');
   await passUntil(
     'each follows the other',
     async () => (await sides.server()).standby?.link?.io === 'running',
   );
   expect(await untilArrived(theirs, 60_000, () => undefined)).toEqual([]);
-  await cutOver(theirs, standbyTable(marker), false);
+  await withAgents(cutOver(theirs, other.orders, false));
   await sql.query({ host: there, port, credential: login('app', 'app') }, [[insert]], ctx);
   await untilEqual();
   await other.process.stop('SIGKILL');
-  await cutOver(sides, table, true);
+  west = undefined;
+  // As after a failover of its own, when it finds no server of the source.
+  await sides.here(removeLink('mariadb'));
+  await withAgents(cutOver(sides, host.orders, true));
+  expect(await host.query('SHOW ALL SLAVES STATUS')).toEqual([[]]);
   await asApp(insert);
 }, 400_000);

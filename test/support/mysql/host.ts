@@ -18,6 +18,7 @@ import { sessionCloser } from '../../../src/host/sessions/close.ts';
 import { mysql2Sql } from '../../../src/host/sql/mysql2.ts';
 import type { SeenRecovery } from '../../../src/model/arbiter.ts';
 import type { AgentConfig } from '../../../src/model/config.ts';
+import { orderMs, orderPath } from '../../../src/model/cutover-order.ts';
 import type { Facts } from '../../../src/model/facts.ts';
 import type { JsonObject } from '../../../src/model/json.ts';
 import type { MemberList } from '../../../src/model/membership.ts';
@@ -28,8 +29,10 @@ import type { SecretBundle } from '../../../src/model/secret.ts';
 import { type AgentState, emptyState } from '../../../src/model/state.ts';
 import type { Step } from '../../../src/model/step.ts';
 import type { Want } from '../../../src/model/want.ts';
+import type { Orders } from '../../../src/moving-in/order.ts';
 import { digest } from '../../../src/protocol/record/digest.ts';
 import { decodeRecord } from '../../../src/protocol/record/entries.ts';
+import { activeEpoch } from '../../../src/protocol/record/epochs.ts';
 import { waitFor } from '../../../src/services/common/wants.ts';
 import { dialects } from '../../../src/services/mysql/dialect/index.ts';
 import { mysqlProfile } from '../../../src/services/mysql/index.ts';
@@ -116,7 +119,9 @@ export class LabHost {
     const { binary } = dialects[programs.dialect];
     const ports = labPorts(join(dir, 'state'), this.tls.sql(sqlPort), this.process, binary);
     const exists = (path: string) => ports.files.exists(this.#real(path));
-    this.#ports = { ...ports, files: { ...this.tls.files(ports.files), exists } };
+    const files = this.tls.files(ports.files);
+    const read = (path: string) => files.read(path === orderPath('mysql') ? this.#real(path) : path);
+    this.#ports = { ...ports, files: { ...files, exists, read } };
   }
 
   /** The hosts of a lab share this machine's /run. */
@@ -130,6 +135,18 @@ export class LabHost {
     const line = existsSync(file) ? readFileSync(file, 'utf8').trim() : undefined;
     rmSync(file, { force: true });
     this.process.start(line === undefined ? [] : [line.slice(`${recoveryVariable}=`.length)]);
+  }
+
+  /** Where `agent cutover` would leave its orders, for the newest epoch. */
+  get orders(): Orders {
+    const path = this.#real(orderPath('mysql'));
+    return {
+      leave: async (content) => {
+        const { epoch } = activeEpoch(this.base()) ?? {};
+        replaceFile(path, JSON.stringify({ v: 1, epoch, until: Date.now() + orderMs, ...content }));
+      },
+      withdraw: async () => rmSync(path, { force: true }),
+    };
   }
 
   /** As a reload of its agent with these options changed. */

@@ -43,7 +43,11 @@ export const testsOf = (
 };
 
 /** They read the whole tree. */
-const always = ['test/architecture.test.ts', 'test/unit/support/catalog.test.ts'];
+const always = [
+  'test/architecture.test.ts',
+  'test/unit/guard/architecture.test.ts',
+  'test/unit/support/catalog.test.ts',
+];
 
 export const changedSuites = (commit = 'HEAD'): readonly Suite[] => {
   const changed = changedSince(commit);

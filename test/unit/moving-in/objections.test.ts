@@ -31,7 +31,7 @@ const survey = (servers: readonly SourceServer[], ...failures: SourceSurvey['fai
 });
 const own = (ownAccounts: boolean) => ({
   executed: '0-1-9',
-  standby: { table: 't', ownAccounts, takesWrites: false },
+  standby: { ownAccounts, takesWrites: false },
 });
 
 it.each([

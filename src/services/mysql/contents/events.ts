@@ -76,7 +76,13 @@ export const statusStatements = (event: ScheduledEvent, enabled: boolean): reado
 ];
 
 /** Brings hostkeel.event up to date with what the primary itself knows; empty if it is. */
-export const noteStatements = ({ all, stale }: EventsState): readonly string[] => {
+export const noteStatements = ({
+  all,
+  stale,
+}: {
+  readonly all: readonly Pick<ScheduledEvent, 'id' | 'enabled' | 'noted'>[];
+  readonly stale: EventsState['stale'];
+}): readonly string[] => {
   const rows = all.flatMap(({ id, enabled, noted }) =>
     enabled === undefined || enabled === noted ? [] : [`('${id}', ${Number(enabled)})`],
   );

@@ -16,31 +16,18 @@ import { directoryWant, rootFile } from '../../common/wants.ts';
 import { accountRules } from '../accounts/rules.ts';
 import { accountStatements } from '../accounts/statements.ts';
 import { loginTag } from '../accounts/wanted.ts';
-import { isWritable } from '../contents/desired/steps.ts';
 import { hadPrimary } from '../datadir/desired/adoption.ts';
-import { evenPaused, notAfter, note, sql, waitFor } from '../desired/steps.ts';
+import { note, sql, waitFor } from '../desired/steps.ts';
 import { acknowledge } from '../dialect/semi-sync.ts';
 import type { Observed, ReplicationState } from '../observed.ts';
 import type { Input } from '../options.ts';
 import { originStatements } from '../replication/desired/accounts.ts';
 import { type RoleContext, roleContextOf } from '../replication/desired/context.ts';
-import { holders } from '../replication/desired/lost-ack.ts';
 import { chooseSource } from './choice.ts';
+import { isStandby, roleChangeWants } from './desired-cutover.ts';
 import { primaryFollows } from './dialect.ts';
 import type { SourceServer } from './observed.ts';
-import {
-  createLink,
-  exclusively,
-  hasTable,
-  isLeading,
-  removeLink,
-  setLead,
-  setReadOnly,
-  standbyTable,
-  startLink,
-  texts,
-  unlogged,
-} from './statements.ts';
+import { createLink, exclusively, isLeading, removeLink, startLink, unlogged } from './statements.ts';
 import { linkProblem } from './verdict.ts';
 
 /** Between two attempts to start replication from the source, ms. */
@@ -49,9 +36,6 @@ const retryMs = 5_000;
 /** A change of server drops the relay log. With more lag than this, a server that sends is kept, s. */
 const backlogSeconds = 5;
 
-/** After this long, an acknowledgement of a commit that the replicas have counts as lost, ms. */
-const lostAckMs = 5_000;
-
 const serverToFollow = (servers: readonly SourceServer[], link: ReplicationState | undefined) => {
   const catchesUp = link?.io === 'running' && (link.lagSeconds ?? 0) > backlogSeconds;
   return (
@@ -59,8 +43,6 @@ const serverToFollow = (servers: readonly SourceServer[], link: ReplicationState
     chooseSource(servers, link?.host, link?.io === 'stopped' ? link.host : undefined)
   );
 };
-
-const isStandby = ({ present }: RoleContext): string => hasTable(standbyTable(present.role));
 
 export const linkNote = declareNote('<service>.source', "A standby's replication from its source", {
   setUp: field.text('the host, port, TLS and login with which it was set up'),
@@ -129,51 +111,6 @@ const linkWants = (context: RoleContext, observed: Observed): readonly Want[] =>
   ];
 };
 
-/**
- * A standby may not write to get another acknowledgement. So the primary drops its mark: `unlinkWants` then frees the applier, and
- * the next activation restores semi-sync before a cutover can commit. The source has to send the relay log again.
- */
-const freeApplierWants = (context: RoleContext, { outside }: Observed): readonly Want[] | undefined => {
-  const { stage, input, dialect, present } = context;
-  const { semiSync, standby } = present.server;
-  const isStuck = semiSync !== undefined && (outside?.applierWaitedMs ?? 0) >= lostAckMs;
-  if (!isStuck || standby?.link?.io !== 'running' || holders(context) < semiSync.acks) return undefined;
-  const statements = [...exclusively(isStandby(context)), [setLead(dialect.name, false)]];
-  const because =
-    'the applier waits for a commit that already reached the replicas: its acknowledgement was lost';
-  return [sql(stage, 'lost-ack', input.options.socket, statements, because)];
-};
-
-const primaryWants = (context: RoleContext, observed: Observed): readonly Want[] => {
-  const { stage, input, facts, dialect, present } = context;
-  const { socket } = input.options;
-  const { name } = dialect;
-  const { standby, superReadOnly } = present.server;
-  if (standby === undefined) {
-    const statements = [
-      ...exclusively(`${isLeading(name)} AND NOT ${isStandby(context)}`),
-      ...dialect.makeWritable,
-      [setLead(name, false)],
-    ];
-    const open = sql(stage, 'open', socket, statements, 'the cluster has cut over from its source');
-    return facts.lease?.kind === 'held' ? [notAfter(open, facts.lease.end)] : [];
-  }
-  if (!standby.takesWrites && superReadOnly !== false)
-    return (
-      freeApplierWants(context, observed) ?? [
-        ...authorityWants(context, observed),
-        ...linkWants(context, observed),
-      ]
-    );
-  const statements = [
-    ...exclusively(`(${isLeading(name)} OR ${isWritable}) AND ${isStandby(context)}`),
-    ...texts(setLead(name, true), setReadOnly(name)),
-  ];
-  return [
-    evenPaused(sql(stage, 'read-only', socket, statements, 'a standby is read-only until agent cutover')),
-  ];
-};
-
 const accountWants = (context: RoleContext): readonly Want[] => {
   const { stage, input, facts, dialect, present } = context;
   const { server } = present;
@@ -218,12 +155,23 @@ export const sourceStages = (input: Input, facts: Facts, observed: Observed): re
   const suspends = options.source !== undefined && options.failover !== 'agents';
   const suspension = suspends ? stageOf('no-orchestrator', () => [noOrchestrator]) : [];
   const { standby, leads } = lastKnown(observed.server)?.value ?? {};
-  const context = (standby ?? leads) ? roleContextOf(input, facts, observed) : 'no standby';
+  const order = observed.outside?.order;
+  const context = (standby ?? leads ?? order) ? roleContextOf(input, facts, observed) : 'no standby';
   if (typeof context === 'string') return suspension;
-  const serves = decideRole(context.present.role).kind === 'serve';
+  const decision = decideRole(context.present.role);
+  const changes = stageOf('standby-role', (stage) =>
+    decision.kind === 'serve'
+      ? roleChangeWants({ ...context, stage, epoch: decision.epoch }, observed.outside)
+      : [],
+  );
+  const follows = decision.kind === 'serve' && standby !== undefined && changes.length === 0;
   return [
     ...suspension,
+    // Writes stand still during a change, so a failed attempt is repeated in the next pass.
+    ...changes.map((one) => ({ ...one, movesRoles: true as const, withoutBackoff: true as const })),
     ...stageOf('standby-accounts', (stage) => accountWants({ ...context, stage })),
-    ...stageOf('source', (stage) => (serves ? primaryWants({ ...context, stage }, observed) : [])),
+    ...stageOf('source', (stage) =>
+      follows ? [...authorityWants(context, observed), ...linkWants({ ...context, stage }, observed)] : [],
+    ),
   ];
 };

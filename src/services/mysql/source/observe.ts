@@ -4,23 +4,26 @@ import type { BaseFacts, ServicePorts } from '../../../engine/profile/profile.ts
 import type { Row, Sql, SqlEndpoint } from '../../../host/sql/port.ts';
 import { messageOf } from '../../../lib/message.ts';
 import type { CallContext } from '../../../model/call.ts';
+import { orderPath } from '../../../model/cutover-order.ts';
 import { OperatorError, ProviderError, UnverifiedServer } from '../../../model/errors.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import { sourceKey } from '../../../model/source.ts';
 import type { Seen } from '../../../tls/sources.ts';
 import { perServer } from '../../common/per-server.ts';
+import { orderInForce } from '../../common/replication/cutover-order.ts';
 import { sourceAuthorities } from '../../common/source-authority.ts';
 import { unverifiedRemedy } from '../../common/source-option.ts';
 import { tlsSettingsOf } from '../../common/tls-option.ts';
 import type { Dialect } from '../dialect/dialect.ts';
 import { flag, number, reportsWritable, text } from '../dialect/rows.ts';
 import type { DialectName, Observed, ServerState } from '../observed.ts';
-import type { MysqlOptions } from '../options.ts';
+import type { Input, MysqlOptions } from '../options.ts';
 import type { ObservedSource, SourceServer, SourceSurvey } from './observed.ts';
 import type { SourceOptions } from './options.ts';
 import {
   accountsTable,
   channel,
+  executedVariable,
   isLeading,
   leadValue,
   standbyPrefix,
@@ -74,7 +77,7 @@ export const readStandby = async (
   const takesWrites = reportsWritable(variables, 'read_only');
   return {
     ...lead,
-    standby: { table, ownAccounts: tables.has(accountsTable(table)), takesWrites, ...(link && { link }) },
+    standby: { ownAccounts: tables.has(accountsTable(table)), takesWrites, ...(link && { link }) },
   };
 };
 
@@ -109,7 +112,7 @@ export const sourceEndpoints = async (
 };
 
 export const executedQuery = (dialect: DialectName): string =>
-  `SELECT @@global.${dialect === 'mariadb' ? 'gtid_binlog_state' : 'gtid_executed'} AS executed`;
+  `SELECT ${executedVariable(dialect)} AS executed`;
 
 export const executedIn = ([row]: readonly Row[] = []): string => text(row, 'executed').replaceAll(/\s/g, '');
 
@@ -216,4 +219,17 @@ export const observeSourceServers = (
   return {
     outside: { ...seen, ...(memory.wait && { applierWaitedMs: at.mono - memory.wait.since }) },
   };
+};
+
+/** What the option `source` adds to an observation. A writable cluster may have an order too, for its demotion. */
+export const observeOutside = async (
+  { service, options }: Input,
+  base: BaseFacts,
+  ports: ServicePorts,
+  server: ServerState,
+): Promise<Pick<Observed, 'outside'>> => {
+  if (options.source === undefined) return {};
+  const seen = observeSourceServers(options, base, ports, server);
+  const order = orderInForce(await ports.files.read(orderPath(service)).catch(() => undefined), base);
+  return order === undefined ? seen : { outside: { ...seen.outside, order } };
 };

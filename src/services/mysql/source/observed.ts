@@ -1,8 +1,8 @@
 /** What is observed of a standby cluster's server, and of its source. */
 
+import type { CutoverOrder } from '../../../model/cutover-order.ts';
+
 export interface Standby<Link> {
-  /** The table whose existence makes this data a standby's. */
-  readonly table: string;
   /** The source is no hostkeel cluster, so each server sets up the agent's accounts itself. */
   readonly ownAccounts: boolean;
   /** Clients can write, against the rule. */
@@ -50,4 +50,5 @@ export interface ObservedSource {
   readonly lastContact?: SourceSurvey;
   /** For how long the applier has been seen waiting for the acknowledgement of one commit. */
   readonly applierWaitedMs?: number;
+  readonly order?: CutoverOrder;
 }

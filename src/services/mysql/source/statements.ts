@@ -29,16 +29,23 @@ export const isLeading = (dialect: DialectName): string =>
 export const hasTable = (table: string): string =>
   `EXISTS (SELECT 1 FROM information_schema.tables WHERE table_schema = 'hostkeel' AND table_name = '${table}')`;
 
+export const executedVariable = (dialect: DialectName): string =>
+  `@@global.${dialect === 'mariadb' ? 'gtid_binlog_state' : 'gtid_executed'}`;
+
+/** MySQL breaks the line after each UUID's transactions. */
+export const hasExactly = (dialect: DialectName, executed: string): string =>
+  `REPLACE(${executedVariable(dialect)}, '\\n', '') = ${quote(executed)}`;
+
 export const texts = (...statements: readonly string[]): readonly Text[] => statements.map((one) => [one]);
 
 /** Fails unless the condition holds. MySQL has no conditional SIGNAL outside of stored programs. */
 export const ensure = (condition: string, otherwise: string): readonly Text[] =>
   texts(`SET @verdict = IF(${condition}, '', ${quote(otherwise)})`, 'SET SESSION sql_mode = @verdict');
 
-/** Keeps the agent and `agent cutover` apart until the connection ends. */
+/** Keeps the cycle and the roles' loop apart until the connection ends. A statement that its caller has given up still holds the lock. */
 export const exclusively = (condition: string): readonly Text[] => [
   ...texts("SET SESSION sql_mode = '', autocommit = 1, lock_wait_timeout = 5"),
-  ...ensure("GET_LOCK('hostkeel.standby', 5)", 'a cutover is running'),
+  ...ensure("GET_LOCK('hostkeel.standby', 5)", 'another change of the standby is running'),
   ...ensure(condition, 'the role of this server has just changed'),
 ];
 
@@ -65,6 +72,14 @@ export const onLink = (dialect: DialectName, verb: string, rest = ''): string =>
 
 export const removeLink = (dialect: DialectName): readonly Text[] =>
   texts(onLink(dialect, 'STOP'), onLink(dialect, 'RESET', 'ALL'));
+
+/** Neither server can remove a channel only if it exists. So this creates one, which fails if the channel is there and receives. */
+export const removeUnseenLink = (dialect: DialectName): readonly Text[] => [
+  dialect === 'mariadb'
+    ? [`CHANGE MASTER '${channel}' TO MASTER_HOST='none'`]
+    : [`CHANGE REPLICATION SOURCE TO SOURCE_HOST='none' FOR CHANNEL '${channel}'`],
+  ...removeLink(dialect),
+];
 
 /** MySQL keeps this login in memory only, so it is in no copy or backup. */
 export const startLink = (dialect: DialectName, { username, password }: Credential): Text =>

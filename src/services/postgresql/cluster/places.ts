@@ -1,6 +1,5 @@
 /** The files of a cluster's member. None is in the data directory, which copies and backups take along. Pure. */
 
-import { runtimeDirectory } from '../../../model/places.ts';
 import { unitNameOf } from '../../../model/program.ts';
 import type { Input } from '../options.ts';
 import { placesOf, socketOf } from '../places.ts';
@@ -59,8 +58,6 @@ export const memberPlacesOf = (input: Input) => {
     /** What `pg_controldata` printed when the unit last stopped. */
     control: `${runtime}.control`,
     fillError: `${runtime}.error`,
-    /** The order of `agent cutover`, where only root can write. */
-    cutover: `${runtimeDirectory}/${input.service}.cutover.json`,
     target: { socket: socketOf(input), replication: true } as const,
   };
 };

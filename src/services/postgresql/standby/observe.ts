@@ -5,12 +5,12 @@ import type { BaseFacts } from '../../../engine/profile/profile.ts';
 import { withDeadline } from '../../../lib/deadline.ts';
 import { messageOf } from '../../../lib/message.ts';
 import { parseLsn } from '../../../lib/postgresql-wal.ts';
+import { orderPath } from '../../../model/cutover-order.ts';
 import { lastKnown } from '../../../model/reading.ts';
-import { activeEpoch } from '../../../protocol/record/epochs.ts';
 import { isMoving } from '../../../protocol/succession/election/outage.ts';
-import { markerReader } from '../../common/marker-file.ts';
-import type { CutoverOrder, MemberSeen, Outside, Survey } from '../cluster/observed.ts';
-import { leadSetting, memberPlacesOf, readerSetting } from '../cluster/places.ts';
+import { orderInForce } from '../../common/replication/cutover-order.ts';
+import type { MemberSeen, Outside, Survey } from '../cluster/observed.ts';
+import { leadSetting, readerSetting } from '../cluster/places.ts';
 import { positionAt } from '../cluster/position.ts';
 import { limitSettings } from '../cluster/program.ts';
 import type { Input } from '../options.ts';
@@ -97,11 +97,6 @@ const survey = async (asker: Asker, base: BaseFacts): Promise<Outside> => {
   return { ...joined(known.length === hosts.length ? known : []), contact };
 };
 
-const parseOrder = markerReader<CutoverOrder>(
-  ({ epoch, standby, until }) =>
-    Number.isSafeInteger(epoch) && typeof standby === 'boolean' && typeof until === 'number',
-);
-
 export const observeSource = async (
   input: Input,
   base: BaseFacts,
@@ -110,13 +105,8 @@ export const observeSource = async (
   binaries: Binaries | undefined,
 ): Promise<Pick<MemberSeen, 'outside' | 'cutover'>> => {
   if (!isPhysical(input) || binaries === undefined) return {};
-  const cutover = parseOrder(await files.read(memberPlacesOf(input).cutover).catch(() => undefined));
-  if (
-    cutover.kind === 'ok' &&
-    base.at.wall < cutover.value.until &&
-    cutover.value.epoch === activeEpoch(base)?.epoch
-  )
-    return { cutover: cutover.value };
+  const cutover = orderInForce(await files.read(orderPath(input.service)).catch(() => undefined), base);
+  if (cutover !== undefined) return { cutover };
   const order = lastKnown(seen.files)?.value.order;
   const follows =
     lastKnown(seen.server)?.value.leads !== undefined || (order?.kind === 'ok' && order.value.copiesSource);

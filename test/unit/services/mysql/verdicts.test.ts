@@ -104,7 +104,7 @@ describe('a verdict', () => {
   });
 
   it("on read_only sends a standby's operator to the source, because a write here would hold up the cutover", () => {
-    const standby = { table: 'hostkeel.standby' } as NonNullable<ServerState['standby']>;
+    const standby = { ownAccounts: false, takesWrites: false };
     expect(judge.readOnlyVerdict(seen({ bypass: ["'app'@'%'"], standby }), replica).because).toContain(
       'On the source, or on the primary after the cutover: REVOKE',
     );

@@ -320,7 +320,7 @@ describe('the DNS name', () => {
 });
 
 it("sends no clients to a standby's primary", () => {
-  const standby = { table: 't', ownAccounts: true, takesWrites: false };
+  const standby = { ownAccounts: true, takesWrites: false };
   const leading = observed('i-2', { server: server('i-2', { readOnly: false, leads: true, standby }) });
   expect(tags()).toContain('i-2 writer');
   expect(stages({ observed: leading }).flatMap(stepsOf)).toEqual([]);

@@ -30,7 +30,6 @@ const leading = (link: Partial<ReplicationState>, waits: boolean, executed = '0-
     blank: false,
     executed,
     standby: {
-      table: 't',
       ownAccounts: false,
       takesWrites: false,
       link: replicating({ host: 'b', ...link }),
