@@ -13,6 +13,8 @@ export interface TopEpoch {
   readonly elected?: string;
   /** For an election after a loss: the time from the loss to the claim. */
   readonly electedAfterMs?: number;
+  /** The claim records that Orchestrator cannot change read_only. */
+  readonly noTakeovers?: true;
   readonly opened: boolean;
   /** The evidence that the previous primary was fenced; absent until the epoch is active. */
   readonly previousClosed?: string;
@@ -27,12 +29,13 @@ export const topEpoch = async (aws: Aws): Promise<TopEpoch> => {
   });
   const top = writers.toSorted((a, b) => b.epoch - a.epoch)[0];
   if (top === undefined) throw new Error('the record has no epoch');
-  const { holder, reason, elected, at, lostAt } = JSON.parse(top.value) as ClaimEntry;
+  const { holder, reason, elected, at, lostAt, noTakeovers } = JSON.parse(top.value) as ClaimEntry;
   const claimed = {
     epoch: top.epoch,
     holder: holder.instance,
     reason,
     ...(elected && { elected }),
+    ...(noTakeovers && { noTakeovers }),
     ...(lostAt && { electedAfterMs: Date.parse(at) - Date.parse(lostAt) }),
   };
   const opened = entries.find(([key]) => key.endsWith(`/opened/${top.epoch}`))?.[1];

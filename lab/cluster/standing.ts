@@ -49,7 +49,7 @@ export const raftGroupState = async (hosts: readonly Host[]): Promise<RaftGroupS
 };
 
 /** Raft's leader; undefined while no node leads, or two do. */
-const leaderOf = async (hosts: readonly Host[]): Promise<Host | undefined> => {
+export const leaderOf = async (hosts: readonly Host[]): Promise<Host | undefined> => {
   const { leaders } = await raftGroupState(hosts);
   return leaders.length === 1 ? hosts.find((h) => leaders[0]?.startsWith(`${h.address}:`)) : undefined;
 };

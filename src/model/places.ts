@@ -5,5 +5,5 @@ export const inboxDirectory = `${stateDirectory}/inbox`;
 export const runtimeDirectory = '/run/hostkeel';
 /** Tells the hook before a failover when Orchestrator may go on. The launcher reads it. */
 export const holdPath = `${runtimeDirectory}/hold`;
-/** Declares a maintenance, which vetoes takeovers and recoveries. The agent writes it, and the hook reads it. */
+/** Declares a maintenance, which vetoes recoveries. The agent writes it, and the hook reads it. */
 export const vetoPath = `${runtimeDirectory}/veto.json`;

@@ -46,6 +46,8 @@ export interface ClaimEntry {
   readonly takeover?: boolean;
   /** With `takeover`: nobody asked for one. The old primary had failed, and was back read-only. It is only shown. */
   readonly unplanned?: true;
+  /** Orchestrator can change read_only on no voter, so no takeover makes a server writable in this epoch. */
+  readonly noTakeovers?: true;
   /** The cluster began with existing data. The binary logs do not hold all of it, even if they look complete. */
   readonly adopted?: boolean;
   /** The terms of the holder's lease, by which its successor waits. */

@@ -176,8 +176,6 @@ describe('during a declared maintenance', () => {
 
   it.each([
     ['pre', '', vetoLifeMs / 2, 4, 1],
-    ['pre-graceful', 'graceful-master-takeover', vetoLifeMs / 2, 4, 1],
-    ['pre', 'graceful-master-takeover', vetoLifeMs / 2, 0, 0],
     ['post-master', '', vetoLifeMs / 2, 0, 0],
     ['pre', '', -1_000, 0, 0],
     ['pre', '', 2 * vetoLifeMs, 0, 0],

@@ -14,7 +14,7 @@ file. Orchestrator waits for the hook, so it exits within HOSTKEEL_HOOK_TIMEOUT 
 plus one second. An event that cannot be stored in that time is logged to the system journal
 (identifier hostkeel-hook).
 
-The hook vetoes, with exit 4, only during declared maintenance. Otherwise Orchestrator sees exit 0:
+With exit 4, the hook vetoes every takeover, and a recovery during declared maintenance:
 ${policy.join('\n')}`,
   options: [
     valued('phase', 'PHASE', 'the Orchestrator hook that is being called', {

@@ -3,6 +3,7 @@
 import { counted } from '../../lib/style.ts';
 import { type LossVerdict, lossSummary } from '../../protocol/record/verdict.ts';
 import { factsOf, showEndpoint } from '../hooks/events/decode.ts';
+import { isOfTakeover } from '../hooks/events/veto.ts';
 import type { EpochReport, EpochsReport } from './epochs.ts';
 import { type ShownEvent, type TimelineEntry, timelineOf, timelineText } from './timeline.ts';
 
@@ -40,17 +41,24 @@ const groupsOf = (events: readonly ShownEvent[]): readonly Group[] => {
   return [...byUid].map(([key, group]) => ({ uid: key.startsWith('\u0000') ? '' : key, events: group }));
 };
 
-const isLead = ({ events }: Group): boolean => events.every(({ phase }) => leads.has(phase));
+const isLead = ({ events }: Group): boolean =>
+  events.every(({ phase, veto }) => leads.has(phase) && veto === undefined);
+const isTakeover = ({ events }: Group): boolean => events.some(isOfTakeover);
+const isVetoed = ({ events }: Group): boolean => events.some(({ veto }) => veto !== undefined);
 const startOf = ({ events }: Group): number => Math.min(...events.map(({ at }) => at));
 const failedOf = ({ events }: Group): string =>
   firstOf(events.map(factsOf), (facts) => showEndpoint(facts.failed));
 
-/** Joins leading events to the recovery that follows. A detection has its own UID; a takeover's first hook has none. */
+/**
+ * Joins leading events to the recovery that follows. A detection has its own UID; a takeover's first hook has none. No failure leads to a
+ * takeover, and no takeover to a failure's recovery.
+ */
 const joined = (groups: readonly Group[]): readonly Group[] => {
   const recoveries = groups.filter((group) => !isLead(group));
   const followed = (lead: Group): Group | undefined =>
     recoveries
       .filter((group) => group.uid !== '' && failedOf(group) === failedOf(lead))
+      .filter((group) => isTakeover(group) === isTakeover(lead))
       .find((group) => startOf(group) >= startOf(lead) && startOf(group) - startOf(lead) <= leadMs);
   const leading = Map.groupBy(groups.filter(isLead), followed);
   const alone = leading.get(undefined) ?? [];
@@ -65,15 +73,17 @@ const joined = (groups: readonly Group[]): readonly Group[] => {
   ].toSorted((a, b) => startOf(a) - startOf(b));
 };
 
-const failoverOf = ({ uid, events }: Group, epoch: EpochReport | undefined): Failover => {
+const failoverOf = (group: Group, epoch: EpochReport | undefined): Failover => {
+  const { uid, events } = group;
+  const isRefused = isTakeover(group) && isVetoed(group);
   const facts = events.map(factsOf);
   const holder = epoch?.address ?? epoch?.holder ?? '';
   return {
     uid: uid === '' ? (epoch?.recoveryUid ?? '') : uid,
     cluster: firstOf(facts, (f) => f.alias ?? f.cluster),
-    type: firstOf(facts, (f) => f.failureType) || (epoch?.reason ?? ''),
+    type: isRefused ? 'vetoed takeover' : firstOf(facts, (f) => f.failureType) || (epoch?.reason ?? ''),
     failed: firstOf(facts, (f) => showEndpoint(f.failed)),
-    successor: firstOf(facts, (f) => showEndpoint(f.successor)) || holder,
+    successor: isRefused ? '' : firstOf(facts, (f) => showEndpoint(f.successor)) || holder,
     ...(epoch === undefined ? {} : { epoch: epoch.epoch }),
     events,
     timeline: timelineOf(events, epoch),
@@ -157,7 +167,7 @@ const foldedLines = (folded: readonly Failover[]): readonly string[] => {
   const hooks = counted(folded.flatMap(({ events }) => events).length, 'hook');
   const at = new Date(last.timeline[0]?.at ?? 0).toISOString();
   return [
-    `Orchestrator has called ${hooks} that moved no primary, last at ${at} for ${last.type} (${last.uid}); to list them: agent failovers --hooks`,
+    `Orchestrator has called ${hooks} that moved no primary, last at ${at} for ${last.type}${last.uid && ` (${last.uid})`}; to list them: agent failovers --hooks`,
   ];
 };
 

@@ -6,6 +6,7 @@ import { showDuration } from '../../lib/quantity.ts';
 import { isSwitchover } from '../../protocol/record/epochs.ts';
 import { factsOf, showEndpoint } from '../hooks/events/decode.ts';
 import type { JournaledEvent } from '../hooks/events/event.ts';
+import { isOfTakeover, vetoRemark } from '../hooks/events/veto.ts';
 import type { EpochReport, EpochsReport } from './epochs.ts';
 
 /** What is shown of an event; the journal has more. */
@@ -25,9 +26,12 @@ type Entry = Omit<TimelineEntry, 'afterMs'>;
 
 const hookEntry = (event: ShownEvent): Entry => {
   const { failureType, failed, successor } = factsOf(event);
-  const of = failed === undefined ? '' : `${failureType ?? 'failure'} of ${showEndpoint(failed)}`;
+  const of =
+    failed === undefined
+      ? ''
+      : `${isOfTakeover(event) ? 'takeover' : (failureType ?? 'failure')} of ${showEndpoint(failed)}`;
   const to = successor === undefined ? '' : ` → ${showEndpoint(successor)}`;
-  const veto = event.veto === undefined ? '' : `; stopped by a declared maintenance: ${event.veto}`;
+  const veto = vetoRemark(event);
   const bad = event.invalid.length === 0 ? '' : `; invalid: ${event.invalid.join('; ')}`;
   return { at: event.at, what: `hook ${event.phase}`, detail: `${of}${to}${veto}${bad}`.replace(/^; /, '') };
 };

@@ -87,7 +87,7 @@ export const plannedSnapshotOf: typeof switchoverSnapshotOf = (input) => {
   return 'kind' in snapshot ? snapshot : { ...snapshot, facts, byAgents: true };
 };
 
-/** The veto of Orchestrator's hook before a takeover holds for the agents too. */
+/** Orchestrator's option `hooks.veto.graceful` forbids a switchover during a pause. */
 const vetoed = ({ facts, statuses }: SwitchoverSnapshot): readonly Objection[] => {
   const pause = clusterPause(facts.roles, facts.at);
   const vetoes = [...statuses.values()].some(({ services }) =>
@@ -137,7 +137,7 @@ const unaccounted = (snapshot: SwitchoverSnapshot): readonly Objection[] => {
     ({ instance }) =>
       publishedOf(snapshot, instance).readOnly === undefined && !isTerminated(facts, instance),
   );
-  if (facts.arbiter?.kind !== 'unknown' || silent.length === 0) return [];
+  if (facts.arbiter?.kind !== 'unknown' || silent.length === 0 || snapshot.top.noTakeovers) return [];
   const names = silent.map(nameOfVoter).join(', ');
   return [
     {

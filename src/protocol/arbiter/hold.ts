@@ -1,6 +1,6 @@
 /**
  * Decides how long the hook before a failover holds Orchestrator back (the successor rule in docs/internals/protocol.md).
- * Orchestrator drops the relay logs of the replicas that it repoints, and it makes the successor of a takeover writable. Pure.
+ * Orchestrator drops the relay logs of the replicas that it repoints. Pure.
  */
 
 import type { SeenRecovery } from '../../model/arbiter.ts';
@@ -11,18 +11,16 @@ import {
   isFenced,
   isRelayed,
   receivedIn,
-  soleReplica,
   type VoterReport,
   type VoterReports,
 } from '../durability/voter-reports.ts';
 import type { Gtids } from '../terms/types.ts';
 
 /**
- * What the hook does. `go`: returns. `brief`: waits for another value, at most 10 s in all. `firm`: like `brief`, but a takeover
- * waits 20 s and is then aborted. `hold`: waits without a limit, but in a takeover like `firm`. `behind`: like `firm` in a
- * takeover, else like `go`. `alive`: waits like `firm`, and then aborts a failover too. `abort`: ends the recovery.
+ * What the hook does. `go`: returns. `brief`: waits for another value, at most 10 s in all. `alive`: waits as long, and then ends the
+ * recovery. `hold`: waits without a limit. `abort`: ends the recovery.
  */
-export type Hold = 'go' | 'brief' | 'firm' | 'hold' | 'behind' | 'alive' | 'abort';
+export type Hold = 'go' | 'brief' | 'hold' | 'alive' | 'abort';
 
 export interface HoldInput {
   readonly opened: ClaimEntry;
@@ -44,53 +42,20 @@ export interface HoldInput {
 const appliedBy = (replica: VoterReport, epoch: number): string =>
   unionOf(replica.executed, replica.received === 'applied' ? receivedIn(replica, epoch)?.gtids : '');
 
-/** Whether its commits would wait for replicas as they have to, if Orchestrator made it writable. */
-const isPrepared = ({ lossless }: ClaimEntry, { durability }: VoterReport): boolean =>
-  lossless === undefined || durability?.wanted !== 'lossless' || durability.commits === 'lossless';
-
-/**
- * Whether a read-only primary has handed over. The old primary has all commits, so only its clients and the successor's first
- * commits are at stake.
- */
-const isHandedOver = ({ opened, standings, gtid }: HoldInput): boolean => {
-  const { primary, replicas } = standings;
-  const { epoch } = opened;
-  if (!isFenced(primary, epoch)) return false;
-  const successor = soleReplica(standings);
-  if (successor?.durability === undefined)
-    return !isRelayed(opened, standings) || replicas.every((r) => receivedIn(r, epoch)?.final !== false);
-  return isPrepared(opened, successor) && gtid.contains(appliedBy(successor, epoch), primary?.executed ?? '');
-};
-
-/**
- * Whether a direct replica lacks a transaction, or is not prepared. A takeover makes its successor writable without a proof, and that may
- * be any replica of the old primary. Orchestrator's own comparison is out of date if the primary has restarted and taken writes since.
- */
-const isBehind = ({ opened, address, standings, gtid }: HoldInput): boolean => {
-  const { primary, replicas } = standings;
-  const received = replicas.map((replica) => receivedIn(replica, opened.epoch)?.gtids);
-  const needed = primary?.executed ?? unionOf(...received);
-  return (
-    opened.lossless !== undefined &&
-    replicas.some(
-      (one) =>
-        one.replicatesFrom === address &&
-        !(isPrepared(opened, one) && gtid.contains(appliedBy(one, opened.epoch), needed)),
-    )
-  );
-};
+/** Whether a read-only primary has handed over. It has all commits, so the replicas need only have stopped receiving. */
+const isHandedOver = ({ opened, standings }: HoldInput): boolean =>
+  isFenced(standings.primary, opened.epoch) &&
+  (!isRelayed(opened, standings) ||
+    standings.replicas.every((replica) => receivedIn(replica, opened.epoch)?.final !== false));
 
 const holdOf = (input: HoldInput): Hold => {
   const { opened, standings, gtid } = input;
   const { primary, replicas } = standings;
-  // The old primary may have been made writable again since Orchestrator compared the successor with it.
-  const unfinished = opened.lossless === undefined ? 'brief' : 'firm';
-  const [go, brief] = isBehind(input) ? (['behind', 'firm'] as const) : (['go', 'brief'] as const);
-  if (primary?.readOnly === true) return isHandedOver(input) ? go : unfinished;
+  if (primary?.readOnly === true) return isHandedOver(input) ? 'go' : 'brief';
   // Its report may be a moment old. If it does live, the recovery would only take its replicas away.
   if (primary?.readOnly === false && input.elects === true) return 'alive';
   if (!isRelayed(opened, standings)) return 'go';
-  if (primary?.readOnly === false) return unfinished;
+  if (primary?.readOnly === false) return 'brief';
   const received = replicas.flatMap((replica) => receivedIn(replica, opened.epoch) ?? []);
   const isSafe =
     received.every(({ final }) => final) &&
@@ -100,7 +65,7 @@ const holdOf = (input: HoldInput): Hold => {
       ));
   if (!isSafe) return 'hold';
   const isUnreachable = replicas.some(({ server, isOut }) => server === undefined && !isOut);
-  return isUnreachable && opened.lossless !== undefined ? brief : go;
+  return isUnreachable && opened.lossless !== undefined ? 'brief' : 'go';
 };
 
 /**
@@ -123,8 +88,7 @@ export const holdLines = (
       // A former raft leader cannot finish its recovery. It would only take the replicas from a primary that lives.
       const isFutile = recovery.orphaned === true && standings.primary?.readOnly !== undefined;
       const { host } = recovery.failed;
-      const isOverruled =
-        replaced.includes(host) || (agentsElect && host === address && recovery.kind !== 'takeover');
+      const isOverruled = replaced.includes(host) || (agentsElect && host === address);
       if (recovery.acknowledged || isFutile || isOverruled || isSettled(recovery))
         return [[recovery.uid, 'abort'] as const];
       return host === address ? [[recovery.uid, holdOf(input)] as const] : [];

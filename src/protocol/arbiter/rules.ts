@@ -14,7 +14,8 @@ import { beforeOpened, beforeWritable, isQuiet, keepsReadOnly, untilAsked } from
 import { hasChained, headStartMs, isBarred, isSkipped, isStarting, seesReadOnly } from './election.ts';
 import { banOn, trackOrders } from './orders.ts';
 import { reclaim } from './reclaim.ts';
-import { isRunning, recoveryOf, settledNow } from './recoveries.ts';
+import { recoveryOf, settledNow } from './recoveries.ts';
+import { claimsNoTakeovers } from './right.ts';
 import { successor } from './successor.ts';
 import { isBypassed, mayKeepView } from './view.ts';
 import { hasMadeWritable, withoutLease } from './writable.ts';
@@ -61,8 +62,6 @@ interface ArbiterRules {
   // Draining.
   /** The recovery that moves the primary, or still may. */
   recoveryOf(input: RoleInput, record: RoleRecord): SeenRecovery | undefined;
-  /** Whether that recovery has not ended. */
-  isRecovering(input: RoleInput, record: RoleRecord): boolean;
   /** Whether there is an arbiter, and it does not answer this host. */
   isSilent(input: RoleInput): boolean;
 
@@ -75,6 +74,8 @@ interface ArbiterRules {
   isQuiet(input: RoleInput, record: RoleRecord): boolean;
   /** The wait for an answer that is newer than the record. */
   untilAsked(input: RoleInput): WaitDecision | undefined;
+  /** Whether a claim records that it can make no server writable. */
+  claimsNoTakeovers(input: RoleInput, record: RoleRecord | undefined, entry: VotersEntry): boolean;
   /** The recoveries that a claim settles, apart from its `own`. `all`: the running ones too. */
   settled(
     input: RoleInput,
@@ -116,15 +117,12 @@ export const arbiter: ArbiterRules = {
   headStartMs,
   hasChained,
   recoveryOf,
-  isRecovering: (input, record) => {
-    const recovery = recoveryOf(input, record);
-    return recovery !== undefined && isRunning(recovery);
-  },
   isSilent: (input) => input.arbiter?.kind === 'unknown',
   successor,
   reclaim,
   isQuiet,
   untilAsked,
+  claimsNoTakeovers,
   settled: settledNow,
   hasMadeWritable,
   withoutLease,

@@ -12,6 +12,7 @@ import type { RoleInput } from '../terms/types.ts';
 import { isGivenUp, peerOf } from '../terms/voters.ts';
 import { isLongReadOnly, objectionMs } from './objections.ts';
 import { isRunning } from './recoveries.ts';
+import { rulesOutTakeovers } from './right.ts';
 import { chainedTo } from './takeovers.ts';
 
 type Seen = Pick<RoleInput, 'at' | 'roles' | 'peers' | 'service'>;
@@ -47,6 +48,7 @@ export const outlastsArbiter = (input: RoleInput, record: RoleRecord, entry: Vot
     .filter(({ instance }) => instance !== self.instance && !isGivenUp(input, instance))
     .map(({ instance }) => freshServer(input, instance).readOnly);
   if (readOnly.includes(false)) return false;
+  if (rulesOutTakeovers(input, record)) return true;
   const mayRun = arbiter?.kind !== 'known' || arbiter.value.recoveries.some(isRunning);
   const isInDoubt = readOnly.includes(undefined) || (mayRun && chainedTo(input, record).length > 0);
   return !isInDoubt || isLongReadOnly(input);

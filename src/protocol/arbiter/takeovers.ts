@@ -8,6 +8,7 @@ import { voterReportsIn } from '../durability/voter-reports.ts';
 import { lastActivated } from '../record/epochs.ts';
 import { newestVoters } from '../record/voters/listed.ts';
 import type { RoleInput } from '../terms/types.ts';
+import { rulesOutTakeovers } from './right.ts';
 
 /**
  * Addresses of the other replicas that have a replica below them. A takeover puts all others below its successor before it makes
@@ -15,7 +16,7 @@ import type { RoleInput } from '../terms/types.ts';
  */
 export const chainedTo = (input: RoleInput, record: RoleRecord): readonly string[] => {
   const opened = lastActivated(record);
-  if (opened === undefined) return [];
+  if (opened === undefined || rulesOutTakeovers(input, record)) return [];
   const { replicas } = voterReportsIn(input, record, opened);
   const moved = replicas.filter(({ durability }) => durability?.witness?.epoch !== opened.epoch);
   return replicas

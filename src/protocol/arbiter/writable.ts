@@ -1,5 +1,5 @@
 /**
- * Finds the servers that Orchestrator has made writable, or may have (the fencing and lease rules in
+ * Finds the servers that Orchestrator has made writable, or may have, while it has that right (the takeover rule in
  * docs/internals/protocol.md). Pure.
  */
 
@@ -11,6 +11,7 @@ import { freshServer } from '../terms/server-report.ts';
 import { type RoleInput, takeoverGraceMs } from '../terms/types.ts';
 import { isOff, isTerminatedAt, recordStatusOf } from '../terms/voters.ts';
 import { currentRecovery, movingRecoveries, settledBy, successorOf, unsettled } from './recoveries.ts';
+import { recordsNoTakeovers, rulesOutTakeovers } from './right.ts';
 import { chainedTo, unleased } from './takeovers.ts';
 
 /** The takeover that may have made this server writable: the newest unclaimed one, or the one that led to the highest epoch. */
@@ -33,7 +34,7 @@ const takeoverOf = (input: RoleInput, record: RoleRecord, top: ClaimEntry) => {
 export const hasMadeWritable = (input: RoleInput, record: RoleRecord, top: ClaimEntry): boolean => {
   const { openSince } = input.local;
   const opened = lastActivated(record);
-  if (openSince === undefined || opened === undefined) return false;
+  if (openSince === undefined || opened === undefined || recordsNoTakeovers(record)) return false;
   if (input.at.mono - openSince > takeoverGraceMs) return false;
   if (top.epoch !== opened.epoch && !sameHolder(top.holder, input.self)) return false;
   const holder = addressOf(input, opened.holder.instance);
@@ -103,6 +104,7 @@ export const withoutLease = (
   unfenced: readonly ClaimEntry[],
   claimed: number,
 ): readonly string[] => {
+  if (rulesOutTakeovers(input, record)) return [];
   // Its agent may have hung since the claim. Then the grace period limits the server, not the lease of its epoch.
   const taken = unfenced
     .filter((entry) => entry.takeover === true && activationOf(record, entry.epoch) === undefined)

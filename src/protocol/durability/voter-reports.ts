@@ -162,12 +162,6 @@ export const abstainersOf = (
 export const isFenced = (primary: VoterReport | undefined, epoch: number): boolean =>
   primary?.readOnly === true && (primary.durability === undefined || primary.durability.fenced === epoch);
 
-/** The successor of a takeover: Orchestrator has moved all other replicas below it. */
-export const soleReplica = ({ primary, replicas }: VoterReports): VoterReport | undefined => {
-  const direct = replicas.filter(({ replicatesFrom }) => replicatesFrom === primary?.voter.address);
-  return primary?.readOnly === true && direct.length === 1 ? direct[0] : undefined;
-};
-
 /** Whether the epoch's commits may have waited for replicas, so that a relay log may hold the only copy of one. */
 export const isRelayed = ({ lossless }: ClaimEntry, { replicas }: VoterReports): boolean =>
   lossless !== undefined || replicas.some(({ durability }) => durability?.wanted === 'semi-sync');

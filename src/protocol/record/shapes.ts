@@ -71,6 +71,7 @@ export const isStoredClaim = entryGuard<StoredClaim>({
   recoveries: z.array(line),
   reason: text,
   takeover: z.optional(z.boolean()),
+  noTakeovers: z.optional(z.literal(true)),
   adopted: z.optional(z.boolean()),
   terms: z.optional(termsShape),
   origin: z.optional(

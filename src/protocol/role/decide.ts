@@ -5,14 +5,14 @@
  */
 
 import { lastKnown } from '../../model/reading.ts';
-import type { ClaimEntry, RoleRecord, VotersEntry } from '../../model/roles.ts';
+import type { ClaimEntry, RoleRecord } from '../../model/roles.ts';
 import { activationOf, highestClaim, lastActivated, sameHolder } from '../record/epochs.ts';
 import type { VotersDecision } from '../record/voters/listed.ts';
 import { newestVoters } from '../record/voters/listed.ts';
 import { decideAcknowledgement, doubtOf } from '../succession/acknowledge.ts';
 import { unapplied } from '../succession/claim/claimant.ts';
 import { decideClaim } from '../succession/claim/decide.ts';
-import { beforeTakeover, decideDisconnect, drainOf } from '../succession/drain.ts';
+import { decideDisconnect, drainOf } from '../succession/drain.ts';
 import { decideElection } from '../succession/election/decide.ts';
 import { decideOrdered } from '../succession/promotion/decide.ts';
 import { addressOf } from '../terms/address.ts';
@@ -90,7 +90,7 @@ const turnedAway = (
     : undefined;
 
 /** A replica's next step while the primary moves. Undefined while it stays. */
-const whileMoving = (input: RoleInput, record: RoleRecord, entry: VotersEntry): RoleDecision | undefined => {
+const whileMoving = (input: RoleInput, record: RoleRecord): RoleDecision | undefined => {
   const drain = drainOf(input, record);
   const opened = lastActivated(record);
   if (drain === undefined || opened === undefined) return undefined;
@@ -98,9 +98,7 @@ const whileMoving = (input: RoleInput, record: RoleRecord, entry: VotersEntry): 
   const isLeft = input.local.source === addressOf(input, opened.holder.instance);
   return (
     next ??
-    (isLeft
-      ? (unapplied(input, because) ?? beforeTakeover(input, record, entry))
-      : turnedAway(input, opened.epoch, because)) ??
+    (isLeft ? unapplied(input, because) : turnedAway(input, opened.epoch, because)) ??
     wait('the next primary is writable', ['its agent'], because)
   );
 };
@@ -134,7 +132,7 @@ const fromRecord = (input: RoleInput, record: RoleRecord): RoleDecision => {
   const election = decideElection(input, record, entry, top);
   if (isStep(election)) return election;
   if (claim?.kind === 'refuse') return claim;
-  const leaving = whileMoving(input, record, entry);
+  const leaving = whileMoving(input, record);
   if (isStep(leaving)) return leaving;
   const waiting = claim ?? election ?? leaving;
   if (waiting !== undefined) return waiting;

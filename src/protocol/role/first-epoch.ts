@@ -126,6 +126,7 @@ const claim = (input: RoleInput, entry: VotersEntry, epoch: number, because: str
     ...(input.local.copiesSource && { standby: true }),
     terms: holderTerms(input.hasGate, firstTerms(input, entry)),
     safeDefaults: true,
+    ...(arbiter.claimsNoTakeovers(input, undefined, entry) && { noTakeovers: true }),
     ...durabilityOf(input, entry),
     baseGtid: input.local.executed,
     voters: entry.number,

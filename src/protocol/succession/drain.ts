@@ -4,15 +4,13 @@
  * it. Pure.
  */
 
-import type { ClaimEntry, RoleRecord, VotersEntry } from '../../model/roles.ts';
+import type { ClaimEntry, RoleRecord } from '../../model/roles.ts';
 import { arbiter } from '../arbiter/rules.ts';
-import { nextTerms, untilWaiting } from '../durability/terms.ts';
 import { unionOf } from '../durability/testimony.ts';
 import {
   isFenced,
   isRelayed,
   receivedIn,
-  soleReplica,
   type VoterReports,
   voterReportsIn,
 } from '../durability/voter-reports.ts';
@@ -30,8 +28,7 @@ const whyMoving = (input: RoleInput, record: RoleRecord): string | undefined => 
 };
 
 /**
- * Disconnects the clients of a read-only former primary. Orchestrator's takeover and an operator's read_only leave the clients
- * connected.
+ * Disconnects the clients of a read-only former primary. Whoever has set read_only may have left them connected.
  */
 export const decideDisconnect = (input: RoleInput, record: RoleRecord): RoleDecision | undefined => {
   const { durability, self } = input;
@@ -117,19 +114,4 @@ export const drainOf = (input: RoleInput, record: RoleRecord): Drain | undefined
     because,
     next: untilSent(input, reports, epoch) ?? { kind: 'drain', step: 'stop', epoch, because },
   };
-};
-
-/**
- * Turns semi-sync on for a takeover's successor. Orchestrator makes it writable before it claims, and its first commit must wait.
- */
-export const beforeTakeover = (
-  input: RoleInput,
-  record: RoleRecord,
-  entry: VotersEntry,
-): RoleDecision | undefined => {
-  const opened = lastActivated(record);
-  if (opened === undefined || !arbiter.isRecovering(input, record)) return undefined;
-  const isSuccessor =
-    soleReplica(voterReportsIn(input, record, opened))?.voter.instance === input.self.instance;
-  return isSuccessor ? untilWaiting(input, nextTerms(input, record, entry)) : undefined;
 };

@@ -18,7 +18,7 @@ import type { DurabilityReport } from './durability-report.ts';
 import type { InSyncReport } from './in-sync-set.ts';
 import type { DurabilityOption } from './origin.ts';
 
-/** How long the successor of a takeover may be writable before it claimed (the fencing rule in docs/internals/protocol.md), ms. */
+/** How long the successor of a takeover may be writable before it claimed (the takeover rule in docs/internals/protocol.md), ms. */
 export const takeoverGraceMs = 30_000;
 
 /** An answer that was requested longer ago than this is stale, ms. */
@@ -207,7 +207,7 @@ export type RoleDecision =
     }
   /** Replicates from a server that has transactions which the next primary needs. */
   | { readonly kind: 'fetch'; readonly from: Voter; readonly because: string }
-  /** Makes commits wait for so many replicas, before the server is made writable by Orchestrator or claims a lossless epoch. */
+  /** Makes commits wait for so many replicas, before the writable server claims a lossless epoch. */
   | { readonly kind: 'require-acks'; readonly acks: number; readonly because: string }
   /** Makes the server writable. `notAfter`: monotonic ms. After that, or once the lease has expired, the server stays read-only. */
   | { readonly kind: 'open'; readonly epoch: number; readonly notAfter: number; readonly because: string }

@@ -7,6 +7,7 @@ import { earlierIn } from '../common/observe.ts';
 import { observeClient } from './accounts/client.ts';
 import { observeLacking } from './backup/lacking.ts';
 import { observeLeftCopy, observeLogs, observeTimers } from './backup/observe.ts';
+import { arbiterUsers } from './contents/arbiter-right.ts';
 import { observeContents } from './contents/observe.ts';
 import { observeLeftOut } from './datadir/clones.ts';
 import { observeAdoption } from './datadir/observe-adoption.ts';
@@ -85,7 +86,12 @@ export const observeUpkeep = async (
     ...confinement,
     ...(state && {
       lacking: await observeLacking(input, base, ports),
-      ...(await observeContents(input, ports, { dialect, server: state }, ctx)),
+      ...(await observeContents(
+        input,
+        ports,
+        { dialect, server: state, arbiterUsers: arbiterUsers(base, state) },
+        ctx,
+      )),
       ...(await observeLogs(ports, dialect, options.socket, state, datadir, base.at.wall, ctx)),
     }),
   };

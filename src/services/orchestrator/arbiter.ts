@@ -14,6 +14,7 @@ import type {
 } from '../../model/arbiter.ts';
 import type { Facts } from '../../model/facts.ts';
 import { known, lastKnown, type Reading, unknown } from '../../model/reading.ts';
+import { recordsNoTakeovers } from '../../protocol/arbiter/right.ts';
 import { type InstanceKey, keyOf, type Recovery, type TopologyInstance } from './api.ts';
 import type { Observed } from './observe.ts';
 import type { OrchestratorOptions } from './options.ts';
@@ -36,11 +37,14 @@ interface Cluster {
   readonly name: string;
   readonly addresses: ReadonlySet<string>;
   readonly port: number;
+  /** Orchestrator cannot change read_only on them. */
+  readonly noTakeovers: boolean;
 }
 
 const clusterOf = ({ options, config }: Input, facts: Pick<Facts, 'members' | 'roles'>): Cluster => ({
   name: config.cluster.name,
   port: options.mysql_port,
+  noTakeovers: recordsNoTakeovers(lastKnown(facts.roles)?.value),
   addresses: new Set([
     ...(lastKnown(facts.members)?.value.members ?? []).flatMap((m) => m.address ?? []),
     ...(lastKnown(facts.roles)?.value.voters ?? []).flatMap((list) => list.members.map((v) => v.address)),
@@ -70,10 +74,10 @@ export const ownRecoveries = (
  * The audit shows both a takeover and a crash as DeadMaster (recorded). The old master tells them apart: a takeover leaves
  * it alive and read-only. A crashed master that came back read-only looks the same, and is fenced just as well.
  */
-const kindOf = (analysis: string, failed: SeenServer | undefined): RecoveryKind => {
+const kindOf = ({ noTakeovers }: Cluster, analysis: string, failed: SeenServer | undefined): RecoveryKind => {
   if (analysis.includes('IntermediateMaster')) return 'intermediate';
   if (!analysis.startsWith('DeadMaster')) return 'other';
-  return failed?.alive === true && failed.readOnly ? 'takeover' : 'master';
+  return !noTakeovers && failed?.alive === true && failed.readOnly ? 'takeover' : 'master';
 };
 
 /**
@@ -129,6 +133,7 @@ const seenRecovery = (
   return {
     uid: recovery.UID,
     kind: kindOf(
+      cluster,
       Analysis,
       servers.find((s) => sameServer(s.address, failed)),
     ),

@@ -55,14 +55,15 @@ const reserved: ReadonlyMap<string, string> = new Map([
 
 const hook = (phase: string): string => `/usr/bin/agent failover-hook --phase ${phase}`;
 
-/** Only the agent's exit code 4 may stop a takeover; a crash or a missing binary must not. */
+/** Only the agent's exit code 4 may stop a recovery; a crash or a missing binary must not. */
 const vetoHook = (phase: string): string => `${hook(phase)}; test $? -ne 4`;
 
 /** The hooks use no placeholders, because Orchestrator pastes them unescaped into shell text. Data is in the environment. */
-export const hookSettings = (veto: OrchestratorOptions['hooks']['veto']): JsonObject => ({
-  // If this hook failed, it would abort a planned takeover after the old master was made read-only, leaving no primary.
+export const hookSettings = (veto: Pick<OrchestratorOptions['hooks']['veto'], 'failover'>): JsonObject => ({
+  // A failure of this hook would delay the recovery.
   OnFailureDetectionProcesses: [`${hook('detection')} || true`],
-  PreGracefulTakeoverProcesses: veto.graceful ? [vetoHook('pre-graceful')] : [],
+  // No takeover goes on, whatever becomes of the hook.
+  PreGracefulTakeoverProcesses: [`${hook('pre-graceful')}; exit 4`],
   // It waits until the replicas have applied what they received, because Orchestrator drops their relay logs.
   PreFailoverProcesses: [vetoHook(veto.failover ? 'pre --hold' : 'pre --hold --no-veto')],
   PostMasterFailoverProcesses: [hook('post-master')],
@@ -73,7 +74,7 @@ export const hookSettings = (veto: OrchestratorOptions['hooks']['veto']): JsonOb
   PostTakeMasterProcesses: [hook('take-master')],
 });
 
-const hookKeys = new Set(Object.keys(hookSettings({ graceful: false, failover: false })));
+const hookKeys = new Set(Object.keys(hookSettings({ failover: false })));
 
 const found = (value: Json): string => {
   if (value === null) return 'null';

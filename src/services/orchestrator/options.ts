@@ -12,7 +12,7 @@ const veto = z
     graceful: z
       .boolean()
       .default(false)
-      .describe('whether the agent vetoes a switchover or takeover while the cluster is paused'),
+      .describe('whether the agent refuses a switchover while the cluster is paused'),
     failover: z
       .boolean()
       .default(false)

@@ -20,7 +20,7 @@ const before =
 /** For hooks that cannot become an action: what to use instead. */
 const instead: { readonly [key: string]: string } = {
   OnFailureDetectionProcesses: `custom commands cannot run when a failure is detected, which may be a false alarm: ${alert}`,
-  PreGracefulTakeoverProcesses: `${before} agent pause --cluster stops a takeover where hooks.veto.graceful is true here`,
+  PreGracefulTakeoverProcesses: `${before} agent pause --cluster stops a switchover where hooks.veto.graceful is true here`,
   PreFailoverProcesses: `${before} agent pause --cluster stops a failover where hooks.veto.failover is true here`,
   PostIntermediateMasterFailoverProcesses:
     'custom commands cannot run when a replica was replaced: the primary has not changed, and /replica shows which hosts serve reads',

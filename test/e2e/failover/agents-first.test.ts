@@ -6,7 +6,7 @@ import { untilAnswered } from '../../../lab/cluster/look.ts';
 import { topEpoch } from '../../../lab/cluster/record.ts';
 import { signalServer } from '../../../lab/cluster/server.ts';
 import { orderOfLeader, primaryHostOf, untilLeads } from '../../../lab/cluster/standing.ts';
-import { losses, shareLosses, twoOf } from '../../support/failover/shared.ts';
+import { losses, shareLosses } from '../../support/failover/shared.ts';
 
 shareLosses({ name: 'agents-first' });
 
@@ -64,21 +64,14 @@ it('a pause of the network of 2 s moves nothing, and longer ones end with one pr
   }
 }, 600_000);
 
-it("Orchestrator's takeover works, and its disabled recoveries keep a killed primary", async () => {
-  const moved = await losses.begin();
-  const [to] = twoOf(moved);
-  const { hosts } = moved.cluster;
-  // The clients judge. On a busy machine the old primary's fence can end Orchestrator's last statements there.
-  await orderOfLeader(hosts, `graceful-master-takeover-auto/orders/${to.address}/3306`).catch(console.log);
-  await moved.load.untilAcknowledged(0, [to]);
-  await losses.end('takeover', moved);
-
+it("Orchestrator's disabled recoveries keep a killed primary", async () => {
   const loss = await losses.begin();
+  const { hosts } = loss.cluster;
   await orderOfLeader(hosts, 'disable-global-recoveries');
   for (const host of hosts) await untilAnswered(host, ['status'], 1, 'recoveries are disabled');
-  await signalServer(to, 'KILL');
+  await signalServer(loss.before, 'KILL');
   await loss.load.untilAcknowledged(Date.now() + 500, hosts);
-  expect(await primaryHostOf(hosts)).toBe(to);
+  expect(await primaryHostOf(hosts)).toBe(loss.before);
   await orderOfLeader(hosts, 'enable-global-recoveries');
   await losses.end('mysqld killed while recoveries are disabled', loss);
 }, 500_000);

@@ -7,6 +7,7 @@ import { castOf, endMoved, onceAllowed, switchover } from '../../../lab/client/m
 import { outageOf } from '../../../lab/client/pauses.ts';
 import { agentYaml, idOf } from '../../../lab/cluster/cluster.ts';
 import { slowCommits } from '../../../lab/cluster/held.ts';
+import { untilOutOfSync } from '../../../lab/cluster/in-sync.ts';
 import { sentenceOf, sql, until, untilAnswered } from '../../../lab/cluster/look.ts';
 import { topEpoch } from '../../../lab/cluster/record.ts';
 import { cluster, shareCluster } from '../../../lab/cluster/shared.ts';
@@ -72,7 +73,7 @@ it('the agents switch over beside a working Orchestrator, unless its veto forbid
   await endMoved(cluster, 'beside Orchestrator', load);
 }, 300_000);
 
-it('a recovery of a writable primary moves nothing, and blocks no later takeover', async () => {
+it('a recovery of a writable primary moves nothing, and blocks no later switchover', async () => {
   const { writer, target } = await castOf(cluster);
   const before = await topEpoch(cluster.aws);
   const load = await startLoad(cluster);
@@ -87,13 +88,8 @@ it('a recovery of a writable primary moves nothing, and blocks no later takeover
   expect(await topEpoch(cluster.aws)).toEqual(before);
   expect(await pauseSince(load, 0, writer, 'a late recovery')).toBeLessThan(3_000);
   await untilTopologyIs(cluster, writer);
-  // Orchestrator answers with an error if the old primary's agent has repointed that server first.
-  const takeover = `graceful-master-takeover-auto/orders/${target.address}/3306`;
-  await orderOfLeader(cluster.hosts, takeover).catch((error) =>
-    expect(String(error)).toContain('ChangeMasterTo'),
-  );
-  await load.untilAcknowledged(Date.now(), [target]);
-  expect((await endMoved(cluster, "Orchestrator's own takeover", load)).writer).toBe(target);
+  await expectMoved(load, writer, target, 'a switchover after it');
+  await endMoved(cluster, 'after a late recovery', load);
 }, 300_000);
 
 it('a primary that a slow recovery has put below a replica leaves it, and keeps its clients', async () => {
@@ -161,15 +157,16 @@ it('while Orchestrator hangs, a switchover is finished or undone in 10 s', async
   expect((await endMoved(cluster, 'Orchestrator hung', load)).writer).toBe(target);
 }, 400_000);
 
-it('a switchover is refused while a host is dead and Orchestrator has no leader', async () => {
-  const { writer, third } = await castOf(cluster);
+it('a switchover is as short while a host is dead and Orchestrator has no leader', async () => {
+  const { writer, target, third } = await castOf(cluster);
   const load = await startLoad(cluster);
   await third.pullPlug();
   await signal([writer], 'STOP');
-  await untilAnswered(writer, ['switchover', '--dry-run'], 4, 'writes would stop for over 30 s');
+  await untilOutOfSync([writer, target], third);
+  await expectMoved(load, writer, target, 'a switchover without a leader');
   await signal([writer], 'CONT');
   await third.boot();
-  expect((await endMoved(cluster, 'without a leader', load)).writer).toBe(writer);
+  expect((await endMoved(cluster, 'without a leader', load)).writer).toBe(target);
 }, 400_000);
 
 it("the primary's downtime ends on time while Orchestrator hangs, and the agents elect", async () => {

@@ -8,6 +8,7 @@ import { untilOutOfSync } from '../../../lab/cluster/in-sync.ts';
 import { sql, untilAnswered, untilConverged, writableHostsOf } from '../../../lab/cluster/look.ts';
 import { asOperator } from '../../../lab/cluster/operator.ts';
 import { allowOperator, allowOwn } from '../../../lab/cluster/policy.ts';
+import { topEpoch } from '../../../lab/cluster/record.ts';
 import { untilAllVote } from '../../../lab/cluster/replace.ts';
 import { orderOfLeader, primaryHostOf, streamsFrom, untilTopologyIs } from '../../../lab/cluster/standing.ts';
 import { openOperator } from '../../support/fleet/operator.ts';
@@ -222,6 +223,15 @@ step('a setting waits for the maintenance window, and then reaches every server'
     .poll(() => onAll('SELECT @@back_log'), { ...patiently, timeout: 600_000 })
     .toEqual(['77', '77', '77']);
   expect((await roles())[0]).not.toBe(old);
+});
+
+step("Orchestrator's takeover is vetoed, and the replica that it has moved comes back", async () => {
+  const [primary, target, other] = await roles();
+  await untilTopologyIs(life, primary);
+  const takeover = `graceful-master-takeover-auto/orders/${target.address}/3306`;
+  await expect(orderOfLeader(life.hosts, takeover)).rejects.toThrow('run: agent switchover');
+  await expect.poll(() => streamsFrom(other), patiently).toBe(primary.address);
+  expect(await topEpoch(life.cluster.aws)).toMatchObject({ holder: idOf(primary), noTakeovers: true });
 });
 
 step('a switchover moves the writes, the router and the DNS name', async () => {

@@ -106,9 +106,7 @@ const mariadbTests = (cluster: () => Cluster): void => {
     expect(await writers()).toEqual([]);
     const holders =
       "SELECT grantee FROM information_schema.user_privileges WHERE privilege_type = 'READ_ONLY ADMIN'";
-    expect(JSON.stringify(await primary.query(holders))).toMatch(
-      /^(?=.*'dba'@)(?=.*'orchestrator'@)(?=.*'root'@)/,
-    );
+    expect(JSON.stringify(await primary.query(holders))).toMatch(/^(?=.*'dba'@)(?=.*'root'@)/);
     for (const client of [plain, onPrimary]) client?.destroy();
   });
 };

@@ -2,6 +2,7 @@
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { encode } from '../../../src/protocol/record/entries.ts';
+import { arbiterRightReport } from '../../../src/protocol/terms/arbiter-right.ts';
 import { encodeMarker, parseMarker } from '../../../src/services/mysql/datadir/marker.ts';
 import { bundle, openedEntry, writerEntry } from '../builders/mysql.ts';
 import { first, isReadOnly, outcomes, until } from './ask.ts';
@@ -94,7 +95,7 @@ export const describeServers = (name: string, programs: () => Promise<Programs>)
       }
     });
 
-    it("grant Orchestrator's account what a takeover needs, and nothing that writes data", async () => {
+    it("grant Orchestrator's account what a recovery needs, and nothing that writes data or changes read_only", async () => {
       const replica = lab.host('i-2');
       const credential = bundle().credentials['orchestrator'];
       if (credential === undefined) throw new Error('no credential');
@@ -110,9 +111,62 @@ export const describeServers = (name: string, programs: () => Promise<Programs>)
       const words = mariadb
         ? ['SHOW SLAVE STATUS', 'STOP SLAVE', 'START SLAVE', 'SHOW SLAVE HOSTS', 'SHOW MASTER STATUS']
         : ['SHOW REPLICA STATUS', 'STOP REPLICA', 'START REPLICA', 'SHOW REPLICAS', 'SHOW BINARY LOG STATUS'];
-      await run(replica, [...words, 'SET GLOBAL read_only = 1', 'SHOW PROCESSLIST', 'SELECT 1']);
+      await run(replica, [...words, 'SHOW PROCESSLIST', 'SELECT 1']);
+      for (const host of lab.hosts)
+        await expect(run(host, ['SET GLOBAL read_only = 0'])).rejects.toThrow(/denied/i);
       await expect(run(lab.host('i-1'), ['DELETE FROM hostkeel.t'])).rejects.toThrow(/denied/i);
       await until('replication again', async () => (await replica.serving())?.replica === true);
+    });
+
+    it("take the right to change read_only from Orchestrator's account, and end the sessions that keep it", async () => {
+      const primary = lab.host('i-1');
+      const credential = bundle().credentials['orchestrator'];
+      if (credential === undefined) throw new Error('no credential');
+      const ctx = { signal: new AbortController().signal, deadlineMs: 60_000 };
+      const ask = async (host: LabHost, statement: string) =>
+        sqlPort.query(
+          { host: host.address, port: 33_306, credential, tls: await host.clientTls() },
+          [[statement]],
+          ctx,
+        );
+      const onAll = (what: string, question: string, count: number) =>
+        until(what, async () =>
+          (await Promise.all(lab.hosts.map((host) => host.query(question)))).every(
+            (rows) => rows.flat().length === count,
+          ),
+        );
+      const published = () =>
+        lab.hosts.map(
+          ({ id }) => arbiterRightReport.anyAge(lab.world.published.get(id), 'mysql').arbiterRight,
+        );
+      const granted = `SELECT 1 FROM information_schema.user_privileges WHERE grantee LIKE '''${credential.username}''@%' AND privilege_type = 'SUPER'`;
+      await lab.settle();
+      expect(published()).toEqual(['gone', 'gone', 'gone']);
+
+      const right = mariadb ? 'READ_ONLY ADMIN' : 'SYSTEM_VARIABLES_ADMIN';
+      await primary.query(`GRANT SUPER, ${right} ON *.* TO '${credential.username}'@'%'`);
+      await onAll('all have the grant', granted, 1);
+      await ask(lab.host('i-2'), 'SET GLOBAL read_only = 1');
+      const sessions = lab.hosts.map((host) =>
+        ask(host, 'SELECT SLEEP(50)').then(
+          () => 'went on',
+          () => 'ended',
+        ),
+      );
+      await onAll(
+        'they sleep',
+        "SELECT 1 FROM information_schema.processlist WHERE info = 'SELECT SLEEP(50)'",
+        1,
+      );
+      await lab.settle([lab.host('i-2'), lab.host('i-3')]);
+      expect(published().slice(1)).toEqual(['held', 'held']);
+      await lab.settle([primary]);
+      await onAll('all have the revocation', granted, 0);
+      await lab.settle();
+      expect(await Promise.all(sessions)).toEqual(['ended', 'ended', 'ended']);
+      expect(published()).toEqual(['gone', 'gone', 'gone']);
+      for (const host of lab.hosts)
+        await expect(ask(host, 'SET GLOBAL read_only = 0')).rejects.toThrow(/denied/i);
     });
 
     loginTests(

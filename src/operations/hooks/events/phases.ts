@@ -7,7 +7,7 @@ export interface Phase {
   readonly about: string;
   /** What Orchestrator does with a non-zero exit (recordings of 3.2.6). */
   readonly nonZero: 'delays' | 'aborts' | 'logged';
-  /** What exit 4 may stop while a veto is declared (the veto rule in docs/internals/protocol.md). Everything else exits 0. */
+  /** What exit 4 stops, besides any takeover that gets as far as a recovery (the veto rule in docs/internals/protocol.md). Everything else exits 0. */
   readonly veto: 'never' | 'takeover' | 'recovery';
   /** The ORC_ values that an event of this phase requires. Every recording has them. */
   readonly needs: readonly string[];
@@ -23,8 +23,7 @@ export const phases: readonly Phase[] = [
   {
     name: 'detection',
     list: 'OnFailureDetectionProcesses',
-    about:
-      'a failure was seen; also without a recovery, and when a planned takeover made the old master read-only',
+    about: 'a failure was seen, also without a recovery',
     nonZero: 'delays',
     veto: 'never',
     needs: recovery,
@@ -32,7 +31,7 @@ export const phases: readonly Phase[] = [
   {
     name: 'pre-graceful',
     list: 'PreGracefulTakeoverProcesses',
-    about: 'a planned takeover starts; the old master still takes writes',
+    about: 'somebody has asked for a graceful takeover',
     nonZero: 'aborts',
     veto: 'takeover',
     // There is no UID yet.
@@ -77,7 +76,7 @@ export const phases: readonly Phase[] = [
   {
     name: 'post-graceful',
     list: 'PostGracefulTakeoverProcesses',
-    about: 'a planned takeover ended',
+    about: 'a graceful takeover ended',
     ...logged,
     needs: [...recovery, ...successor],
   },
@@ -93,15 +92,15 @@ export const phases: readonly Phase[] = [
 export const phaseOf = (name: string): Phase | undefined => phases.find((p) => p.name === name);
 
 const effects = {
-  delays: 'delays the recovery by a tick; ends a planned takeover, and leaves no primary',
+  delays: 'delays the recovery by a tick',
   aborts: 'stops it',
   logged: 'is logged',
 } as const;
 
 const exits = {
   never: '0',
-  takeover: '4 while a veto is declared, else 0',
-  recovery: '4 while a veto is declared and ORC_COMMAND is not graceful, else 0',
+  takeover: '4',
+  recovery: '4 in a takeover, or while a veto is declared, else 0',
 } as const;
 
 /** The table shown in `--help`: a header, then one row per phase. */

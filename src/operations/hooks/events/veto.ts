@@ -1,12 +1,13 @@
 /**
- * Decides whether a hook aborts a takeover or a recovery (the veto rule in docs/internals/protocol.md). The hook makes no
- * requests, so the agent declares a maintenance in a small file. The file expires, so a dead agent blocks nothing for long. Pure.
+ * Decides whether a hook aborts what Orchestrator is about to do: every takeover, and a recovery during a maintenance (the veto rule in
+ * docs/internals/protocol.md). The hook makes no requests, so the agent declares a maintenance in a small file. The file expires, so a
+ * dead agent blocks nothing for long. Pure.
  */
 import { isFields, parseJson } from '../../../lib/json.ts';
 import type { Instant } from '../../../model/time.ts';
 import { type HookEvent, maxMessage } from './event.ts';
 import { phaseOf } from './phases.ts';
-import { isPrintable, printable } from './shapes.ts';
+import { printable } from './shapes.ts';
 
 /** Longest time that the file stays valid after it is written, ms. The agent renews it in each cycle. */
 export const vetoLifeMs = 120_000;
@@ -48,17 +49,27 @@ const isVeto = (x: unknown): x is Veto =>
   typeof x.by === 'string' &&
   Number.isFinite(x.until);
 
-/** Whether the recovery is not part of a graceful takeover. Aborting a takeover that has begun would leave no primary. */
-const isOwnRecovery = ({ values }: Pick<HookEvent, 'values'>): boolean => {
-  const command = values['COMMAND'];
-  return command !== undefined && isPrintable(command) && !/graceful/i.test(command);
+const useSwitchover = 'takeovers are refused; to move the primary, run: agent switchover';
+
+/** Whether somebody has asked Orchestrator for a takeover, graceful or forced. */
+export const isOfTakeover = ({ phase, values }: Pick<HookEvent, 'phase' | 'values'>): boolean =>
+  phaseOf(phase)?.veto === 'takeover' || /takeover/.test(values['COMMAND'] ?? '');
+
+/** Orchestrator puts the hook's output into its answer, so the person who asked reads this. */
+export const takeoverVeto = (event: Pick<HookEvent, 'phase' | 'values'>): string | undefined =>
+  phaseOf(event.phase)?.nonZero === 'aborts' && isOfTakeover(event) ? useSwitchover : undefined;
+
+/** The end of an event's line. */
+export const vetoRemark = ({ veto }: Pick<HookEvent, 'veto'>): string => {
+  if (veto === undefined) return '';
+  return veto === useSwitchover ? `; ${veto}` : `; stopped by a declared maintenance: ${veto}`;
 };
 
 /** /proc/uptime is truncated to hundredths of a second. */
 const slackMs = 20;
 
 /**
- * Why this hook aborts what Orchestrator is about to do. Undefined lets it go on, which is also the answer to any invalid
+ * The maintenance for which this hook aborts a recovery. Undefined lets it go on, which is also the answer to any invalid
  * input. `content`: the veto file's content. `bootMs`: the current time since boot.
  */
 export const decideVeto = (
@@ -66,8 +77,7 @@ export const decideVeto = (
   content: string,
   bootMs: number,
 ): string | undefined => {
-  const may = phaseOf(event.phase)?.veto ?? 'never';
-  if (may === 'never' || (may === 'recovery' && !isOwnRecovery(event))) return undefined;
+  if (phaseOf(event.phase)?.veto !== 'recovery') return undefined;
   const veto = parseJson(content);
   if (!isVeto(veto) || bootMs >= veto.until || veto.until > bootMs + vetoLifeMs + slackMs) return undefined;
   return `${printable(veto.by, 64)}: ${printable(veto.reason, maxMessage - 70)}`;

@@ -6,7 +6,7 @@ import { closeSync, constants, fstatSync, openSync, readFileSync, readSync } fro
 import { messageOf } from '../../../lib/message.ts';
 import { type HookEvent, makeEvent } from '../events/event.ts';
 import { phaseOf, phases } from '../events/phases.ts';
-import { decideVeto } from '../events/veto.ts';
+import { decideVeto, takeoverVeto, vetoRemark } from '../events/veto.ts';
 import { storeEvent } from './store.ts';
 
 export interface HookCall {
@@ -59,7 +59,7 @@ const bootMs = (): number => Number(readFileSync('/proc/uptime', 'utf8').split('
 
 /** Any error means no veto, so that the recovery goes on. */
 const vetoOf = (event: HookEvent, path: string): string | undefined => {
-  if ((phaseOf(event.phase)?.veto ?? 'never') === 'never') return undefined;
+  if (phaseOf(event.phase)?.veto !== 'recovery') return undefined;
   try {
     return decideVeto(event, readVeto(path), bootMs());
   } catch {
@@ -73,7 +73,7 @@ const isCalledByHand = (phase: string, env: HookCall['env']): boolean =>
 
 const remarksOf = (event: HookEvent): string => {
   const faults = event.invalid.length === 0 ? '' : ` (${event.invalid.length} values invalid)`;
-  return event.veto === undefined ? faults : `${faults}; stopped by a declared maintenance: ${event.veto}`;
+  return faults + vetoRemark(event);
 };
 
 export const answerHook = (call: HookCall): HookAnswer => {
@@ -87,7 +87,9 @@ export const answerHook = (call: HookCall): HookAnswer => {
     optionOf(call.argv, 'inbox') || (root === '' && call.env['HOSTKEEL_INBOX']) || `${root}${call.inbox}`;
   const name = `${call.at}-${call.pid}-${call.random}.json`;
   const event = makeEvent(phase, call.env, call.at, call.pid);
-  const veto = call.argv.includes('--no-veto') ? undefined : vetoOf(event, `${root}${call.veto}`);
+  const veto =
+    takeoverVeto(event) ??
+    (call.argv.includes('--no-veto') ? undefined : vetoOf(event, `${root}${call.veto}`));
   const marked = veto === undefined ? {} : { veto };
   const content = (limit?: number): string =>
     `${JSON.stringify({ ...(limit === undefined ? event : makeEvent(phase, call.env, call.at, call.pid, limit)), ...marked })}\n`;

@@ -1,5 +1,5 @@
 /**
- * Keeps the file that lets the hook stop takeovers and recoveries while the cluster is paused (the veto rule in
+ * Keeps the file that lets the hook stop recoveries while the cluster is paused (the veto rule in
  * docs/internals/protocol.md).
  */
 

@@ -95,6 +95,7 @@ export const claimOf = (
         reason,
         takeover,
         ...(claim.unplanned && { unplanned: true }),
+        ...(arbiter.claimsNoTakeovers(input, record, entry) && { noTakeovers: true }),
         terms: holderTerms(input.hasGate, lossless),
         ...(lossless === undefined ? {} : { lossless }),
         ...(unproved === undefined || input.durability === undefined ? {} : { unproved }),

@@ -5,7 +5,9 @@
 
 import type { Facts } from '../../../model/facts.ts';
 import type { Fenceable, GateRule, Guarded, GuardedView } from '../../../model/lease.ts';
+import { defaultTerms } from '../../../model/lease.ts';
 import { lastKnown } from '../../../model/reading.ts';
+import { recordsNoTakeovers } from '../../../protocol/arbiter/right.ts';
 import { highestClaim, sameHolder } from '../../../protocol/record/epochs.ts';
 import { newestVoters } from '../../../protocol/record/voters/listed.ts';
 import type { ActivationNote } from '../../../protocol/terms/types.ts';
@@ -43,13 +45,14 @@ const isSeenReadOnly = ({ state, unit }: ServerView): boolean =>
   state !== undefined ? state.readOnly : isStopped(unit);
 
 /**
- * Until when the server may be writable without an epoch (the fencing rule), in ms since boot. A server that a takeover made
- * writable claims its epoch by then.
+ * Until when the server may be writable without an epoch (the takeover rule), in ms since boot. A server that a takeover made
+ * writable claims its epoch by then. Any other is fenced by the next pass, or after the time of one lease.
  */
 const unclaimedUntil = (service: string, facts: Facts, opened: number | undefined): number => {
   const seen = facts.writability?.[service];
   const since = seen?.open === true ? seen.since : opened;
-  return since === undefined ? facts.at.mono : since + takeoverGraceMs;
+  if (since === undefined) return facts.at.mono;
+  return since + (recordsNoTakeovers(lastKnown(facts.roles)?.value) ? defaultTerms.leaseMs : takeoverGraceMs);
 };
 
 /**

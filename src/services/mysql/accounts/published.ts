@@ -8,6 +8,7 @@ import type { Published } from '../../../model/report.ts';
 import { declareReport } from '../../../model/report.ts';
 import { factsOf, isAdopted } from '../../../protocol/terms/origin.ts';
 import { serviceReport } from '../../../protocol/terms/service-report.ts';
+import { publishArbiterRight } from '../contents/arbiter-right.ts';
 import { dialects } from '../dialect/index.ts';
 import { followingNote } from '../notes.ts';
 import type { Observed } from '../observed.ts';
@@ -37,7 +38,7 @@ export const clientLoginsReport = declareReport('Another service that logs in to
     .describe("the requirement that it meets, and whether it has the secret's logins"),
 });
 
-export const publishLogins = ({ service, options }: Input, observed: Observed, facts: Facts): Published => {
+const loginsOf = ({ service, options }: Input, observed: Observed, facts: Facts): Published => {
   const record = lastKnown(facts.roles)?.value;
   const isOff = tlsModeOf(options, record) === 'off';
   // An outsider may use the accounts of a cluster that began without TLS, and nobody has asked to lock it out.
@@ -74,3 +75,8 @@ export const publishLogins = ({ service, options }: Input, observed: Observed, f
     ...(isPending && serviceReport.write({ keysPending: true })),
   };
 };
+
+export const publishLogins = (input: Input, observed: Observed, facts: Facts): Published => ({
+  ...loginsOf(input, observed, facts),
+  ...publishArbiterRight(input.service, facts, observed),
+});

@@ -11,6 +11,7 @@ import { column, number, text } from '../dialect/rows.ts';
 import type { Observed, ServerState } from '../observed.ts';
 import type { Input, MysqlOptions } from '../options.ts';
 import { configuredIn } from '../settings/configured.ts';
+import { readArbiterRight } from './arbiter-right.ts';
 import { type LogMemory, logEnd, remember, withLogged } from './event-log.ts';
 import { eventsQuestion, notesQuestion, readEvents } from './events.ts';
 import type { Contents } from './observed.ts';
@@ -21,6 +22,8 @@ import { changesQuestion, observeTables } from './tables.ts';
 interface Seen {
   readonly dialect: Dialect;
   readonly server: ServerState;
+  /** Orchestrator's user names. */
+  readonly arbiterUsers: readonly string[];
 }
 
 /** The timeout for all queries of one observation, in ms. */
@@ -71,6 +74,7 @@ const readContents = async (
     scheduler: { state: schedulerValue(text(variables, 'scheduler')), isWanted },
     events: server.readOnly ? read : await withLogged(ask, memory, server, read),
     ...(dialect.name === 'mariadb' ? { privileges: { roles: readRoles(roles), revocation } } : {}),
+    arbiterRight: await readArbiterRight(ask, dialect.name, seen.arbiterUsers, readRoles(roles)),
     changes: column(counters, 'Value').join(' '),
   };
 };

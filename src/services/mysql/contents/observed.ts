@@ -73,6 +73,15 @@ export interface PrivilegesState {
   readonly revocation: number;
 }
 
+/** Whether Orchestrator's accounts may change read_only. */
+export interface ArbiterRight {
+  readonly grants: readonly { readonly account: Grantee; readonly privilege: string }[];
+  /** One has that right by a role, or may have. The agent leaves that to the operator. */
+  readonly byRole: boolean;
+  /** The ids of their connections. */
+  readonly sessions: readonly number[];
+}
+
 /** Each part is absent while it cannot be read. */
 export interface Contents {
   readonly scheduler?: SchedulerState;
@@ -81,4 +90,5 @@ export interface Contents {
   readonly tables?: TablesState;
   /** MariaDB only. */
   readonly privileges?: PrivilegesState;
+  readonly arbiterRight?: ArbiterRight;
 }

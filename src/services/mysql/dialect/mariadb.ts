@@ -154,7 +154,7 @@ const grants: { readonly [purpose in AccountPurpose]: readonly { on: string; wha
       on: '*.*',
       what:
         'RELOAD, PROCESS, REPLICATION SLAVE, BINLOG MONITOR, REPLICA MONITOR, REPLICATION SLAVE ADMIN, ' +
-        'REPLICATION MASTER ADMIN, READ_ONLY ADMIN, BINLOG ADMIN, CONNECTION ADMIN',
+        'REPLICATION MASTER ADMIN, BINLOG ADMIN, CONNECTION ADMIN',
     },
     { on: 'mysql.*', what: 'SELECT' },
     { on: 'hostkeel.*', what: 'SELECT' },

@@ -186,7 +186,7 @@ const grants: { readonly [purpose in AccountPurpose]: readonly { on: string; wha
       on: '*.*',
       what:
         'RELOAD, PROCESS, REPLICATION SLAVE, REPLICATION CLIENT, REPLICATION_SLAVE_ADMIN, ' +
-        'SYSTEM_VARIABLES_ADMIN, CONNECTION_ADMIN, SESSION_VARIABLES_ADMIN',
+        'CONNECTION_ADMIN, SESSION_VARIABLES_ADMIN',
     },
     { on: 'mysql.slave_master_info', what: 'SELECT' },
     { on: 'hostkeel.*', what: 'SELECT' },

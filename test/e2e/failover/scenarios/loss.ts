@@ -1,7 +1,7 @@
 /** The primary is lost in one way or another: at every instant at most one server takes writes, and in the end one does. */
 import { describe, expect, it } from 'vitest';
 import type { Host } from '../../../../lab/bed/index.ts';
-import { agent, sentenceOf, sql, until } from '../../../../lab/cluster/look.ts';
+import { agent, sentenceOf, sql, until, untilAnswered } from '../../../../lab/cluster/look.ts';
 import { topEpoch } from '../../../../lab/cluster/record.ts';
 import { signalServer } from '../../../../lab/cluster/server.ts';
 import { orchestratorApi, orderOfLeader, streamsFrom } from '../../../../lab/cluster/standing.ts';
@@ -98,17 +98,17 @@ describe('a recovery that finds no successor', () => {
   }, 300_000);
 });
 
-describe("Orchestrator's graceful takeover", () => {
-  it('makes another member writable, whose agent then claims the epoch; clients with ALL PRIVILEGES lose no row', async () => {
+describe('a switchover', () => {
+  it('loses no row of clients with ALL PRIVILEGES', async () => {
     const loss = await losses.begin({ account: 'all privileges' });
     const { before, others, load, cluster } = loss;
     await untilRevoked(before);
     const [to] = others;
     if (to === undefined) throw new Error('there is no host to take over');
     const at = Date.now();
-    await orderOfLeader(cluster.hosts, `graceful-master-takeover-auto/orders/${to.address}/3306`);
+    await untilAnswered(before, ['switchover', '--to', to.name, '--yes'], 0, 'is the primary');
     await load.untilAcknowledged(at, [to]);
-    const { writer } = await losses.end('takeover', loss);
+    const { writer } = await losses.end('switchover', loss);
     expect(writer.name).toBe(to.name);
     expect((await topEpoch(cluster.aws)).epoch).toBe(loss.epoch + 1);
   }, 300_000);

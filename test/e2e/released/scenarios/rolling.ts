@@ -164,6 +164,7 @@ export const upgradesHostByHost = (commit: string, server: Database): void => {
       await aws.faults.clear();
       await load.untilAcknowledged(Date.now(), but(lost, host(5)), patiently.timeout);
       expect(await topEpoch(aws)).toMatchObject({ epoch: held.epoch + 1, holder: successor?.instanceId });
+      expect(await topEpoch(aws), 'a voter would grant the right again').not.toHaveProperty('noTakeovers');
       expect(load.rows().filter((row) => isAcknowledged(row) && row.host === host(5).address)).toEqual([]);
       await lost.boot('started');
       await untilReplicating(members);
@@ -175,6 +176,7 @@ export const upgradesHostByHost = (commit: string, server: Database): void => {
     await untilAnswered(primary, ['switchover', '--to', host(5).name, '--yes'], 0, 'is the primary');
     await load.untilAcknowledged(Date.now(), [host(5)]);
     await rolesOf(members);
+    expect(await topEpoch(cluster.aws)).toMatchObject(server === 'postgresql' ? {} : { noTakeovers: true });
     const seen = await load.stop(members);
     console.log(describeSeen(`${server} of ${commit}`, seen));
     expect(faultsOf(seen)).toEqual([]);

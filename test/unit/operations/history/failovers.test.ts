@@ -6,6 +6,8 @@ import {
   failoversText,
   groupFailovers,
 } from '../../../../src/operations/history/failovers.ts';
+import type { ShownEvent } from '../../../../src/operations/history/timeline.ts';
+import { takeoverVeto } from '../../../../src/operations/hooks/events/veto.ts';
 import {
   epochs,
   event,
@@ -74,9 +76,30 @@ describe('hooks', () => {
     ]);
   });
 
+  const asTakeover = (one: ShownEvent): ShownEvent => ({
+    ...one,
+    values: { ...one.values, COMMAND: 'graceful-master-takeover' },
+  });
+
+  it('of a takeover are not joined to an earlier detection', () => {
+    const unrelated = event(pastTen(-79_000), 'detection', { ...recovery, RECOVERY_UID: 'd0' });
+    const found = groupFailovers([unrelated, ...hooks.map(asTakeover)]);
+    expect(found.map(({ uid, events }) => [uid, events.length])).toEqual([
+      ['d0', 1],
+      ['u1', 4],
+    ]);
+  });
+
+  it('of a vetoed takeover stand alone before a failover, and name no successor', () => {
+    const asked = event(pastTen(0), 'pre-graceful', { ...recovery, ...successor, RECOVERY_UID: '' });
+    expect(text([{ ...asked, veto: takeoverVeto(asked) ?? '' }, ...hooks], [second])[0]).toMatch(
+      /1 hook that moved no primary, .* for vetoed takeover; to list them/,
+    );
+  });
+
   it('a planned takeover begins with the hook that has no UID yet', () => {
     const planned = event(pastTen(0), 'pre-graceful', { ...recovery, ...successor, RECOVERY_UID: '' });
-    const [one, ...more] = groupFailovers([planned, ...hooks.slice(1)]);
+    const [one, ...more] = groupFailovers([planned, ...hooks.slice(1).map(asTakeover)]);
     expect([one?.uid, one?.events.map((e) => e.phase), more]).toEqual([
       'u1',
       ['pre-graceful', 'pre', 'post-master', 'post'],

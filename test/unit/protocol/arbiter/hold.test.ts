@@ -43,15 +43,15 @@ describe('a recovery of an unreachable primary', () => {
 
   it('is held until one replica has applied all that any received', () => {
     expect(word({ peers: [told('i-3', 'a', witness('a,b'))] })).toBe('hold');
-    expect(word({ peers: [told('i-3', 'a,b', witness('a,b'))] })).toBe('behind');
+    expect(word({ peers: [told('i-3', 'a,b', witness('a,b'))] })).toBe('go');
   });
 
   it('does not wait for a transaction that a filter has skipped', () => {
-    expect(word({ peers: [told('i-3', 'a', witness('a,b'), { received: 'applied' })] })).toBe('behind');
+    expect(word({ peers: [told('i-3', 'a', witness('a,b'), { received: 'applied' })] })).toBe('go');
   });
 
   it('waits only briefly for a replica whose agent is unreachable', () => {
-    expect(word({})).toBe('firm');
+    expect(word({})).toBe('brief');
   });
 
   it('is not held in an async epoch', () => {
@@ -78,34 +78,14 @@ describe('a recovery where the agents elect', () => {
   });
 });
 
-describe('a takeover', () => {
-  const below = told('i-3', 'a', report(), { replicatesFrom: addressOf('i-2') });
-  const own = { ...witness('a'), commits: 'lossless' } as const;
-  const fenced = report({ fenced: 1 });
+describe('a recovery of a primary that is back read-only', () => {
+  const below = told('i-3', 'a', witness('a'));
+  const fenced = told('i-1', 'a', report({ fenced: 1 }));
 
-  it('goes on when the old primary is fenced, and the successor has all of it and waits for replicas', () => {
-    expect(word({ own, peers: [told('i-1', 'a', fenced), below] })).toBe('go');
-  });
-
-  it.each([
-    ['the old primary still has its clients', own, told('i-1', 'a', report())],
-    ['the old primary is writable again', own, told('i-1', 'a', report(), { readOnly: false })],
-    ['the successor lacks a transaction', own, told('i-1', 'a,b', fenced)],
-    ["the successor's commits would not wait", witness('a'), told('i-1', 'a', fenced)],
-  ])('is aborted rather than finished while %s', (_, successor, primary) => {
-    expect(word({ own: successor, peers: [primary, below] })).toBe('firm');
-  });
-
-  it('is aborted if the replicas are side by side again, and one lacks a transaction', () => {
-    const beside = told('i-3', 'a,b', witness('a,b'), { replicatesFrom: address });
-    const peers = [told('i-1', 'a,b', fenced), beside];
-    expect(word({ own, peers })).toBe('behind');
-  });
-
-  it("is aborted if the replicas are side by side, or the primary is silent, and a replica's commits would not wait", () => {
-    const beside = told('i-3', 'a', witness('a'), { replicatesFrom: address });
-    expect(word({ own, peers: [told('i-1', 'a', fenced), beside] })).toBe('behind');
-    expect(word({ own: witness('a'), peers: [below] })).toBe('behind');
+  it('goes on once the primary has lost its clients, and the replicas are drained', () => {
+    expect(word({ peers: [fenced, below] })).toBe('go');
+    expect(word({ peers: [told('i-1', 'a', report()), below] })).toBe('brief');
+    expect(word({ peers: [fenced, told('i-3', 'a', receiving('a'))] })).toBe('brief');
   });
 
   it('in an async epoch waits only briefly for the clients to go, and not for a primary that has shut down', () => {
@@ -146,8 +126,7 @@ describe('while the agents go first', () => {
     expect(wordFor(recovery('r1', 'i-1'))).toBe('abort');
   });
 
-  it('a takeover is held as usual, and so is a recovery during the outage of a later claim', () => {
-    expect(wordFor({ ...recovery('r1', 'i-1'), kind: 'takeover' })).toBe('hold');
+  it('a recovery during the outage of a later claim is held as usual', () => {
     expect(wordFor(recovery('r1', 'i-1'), 2)).toBe('hold');
   });
 });

@@ -1,7 +1,7 @@
 /** What the old primary and its replicas do while the primary moves. */
 import { describe, expect, it } from 'vitest';
 import { unknown } from '../../../../src/model/reading.ts';
-import { beforeTakeover, decideDisconnect, drainOf } from '../../../../src/protocol/succession/drain.ts';
+import { decideDisconnect, drainOf } from '../../../../src/protocol/succession/drain.ts';
 import {
   firstEpoch,
   type LosslessCase,
@@ -11,7 +11,7 @@ import {
   told,
   witness,
 } from '../../../support/builders/lossless.ts';
-import { addressOf, votersEntry, writerEntry } from '../../../support/builders/mysql.ts';
+import { addressOf, writerEntry } from '../../../support/builders/mysql.ts';
 import { arbiter, recovery } from '../../../support/builders/role.ts';
 
 const recovering = { arbiter: arbiter([recovery('r1', 'i-1')]) };
@@ -107,24 +107,5 @@ describe('a replica', () => {
     expect(drain({ record: claimedBy('i-3'), local: { streams: true }, peers })?.next).toMatchObject({
       step: 'stop',
     });
-  });
-});
-
-describe('the successor of a takeover', () => {
-  const decided = (third: string, own = witness('a')) => {
-    const peers = [
-      told('i-1', 'a', report()),
-      told('i-3', 'a', report(), { replicatesFrom: addressOf(third) }),
-    ];
-    return beforeTakeover(...losslessCase({ input: recovering, own, peers }), votersEntry());
-  };
-
-  it('makes its commits wait before Orchestrator makes it writable', () => {
-    expect(decided('i-2')).toMatchObject({ kind: 'require-acks', acks: 1 });
-    expect(decided('i-2', { ...witness('a'), commits: 'lossless' })).toBeUndefined();
-  });
-
-  it('is unknown while the old primary has two direct replicas', () => {
-    expect(decided('i-1')).toBeUndefined();
   });
 });

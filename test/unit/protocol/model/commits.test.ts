@@ -15,7 +15,6 @@ import {
   lostAfterDraining,
   lostLeaders,
   replacements,
-  restartsInTakeovers,
   singleLosses,
   troubles,
   unapplied,
@@ -68,10 +67,6 @@ describe('a lossless cluster of the model', { timeout: timeout * times }, () => 
 
   it("does so too when raft's leader changes while the hook holds", async () => {
     await inEach(lostLeaders(), 8, survives);
-  });
-
-  it('loses nothing when the old primary restarts and becomes writable again during a takeover', async () => {
-    await inEach(restartsInTakeovers(), 20, (history) => expect(played(history).violations).toEqual([]));
   });
 
   it('refuses when the only copy of a commit is lost after the drain, and goes on once an operator gives it up', async () => {

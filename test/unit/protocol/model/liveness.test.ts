@@ -20,10 +20,6 @@ type Histories = fc.Arbitrary<CommitHistory>;
 
 const bound = { commitMs: 20_000, followMs: 30_000 };
 
-/** A takeover sets read_only as a person would, and may open a server without an epoch. Its waits are outside the bound. */
-const withoutTakeovers = (all: Histories): Histories =>
-  all.map((history) => ({ ...history, events: history.events.filter(({ kind }) => kind !== 'takeover') }));
-
 describe('the model', { timeout: 120_000 * times }, () => {
   it.each<[string, Histories]>([
     ['without Orchestrator', singleLosses({ count: 3, elects: 'first' })],
@@ -40,8 +36,8 @@ describe('the model', { timeout: 120_000 * times }, () => {
 
   it.each<[string, Histories]>([
     ['without Orchestrator', troubles({ count: 3, elects: 'first' })],
-    ['with Orchestrator', withoutTakeovers(troubles({ count: 3 }))],
-    ['whose Orchestrator fails', withFailingArbiter(withoutTakeovers(troubles({ count: 3 })))],
+    ['with Orchestrator', troubles({ count: 3, noTakeovers: true })],
+    ['whose Orchestrator fails', withFailingArbiter(troubles({ count: 3, noTakeovers: true }))],
   ])(
     '%s commits again within the bound once any faults stop, or says why an operator is needed',
     async (_, all) => {
@@ -60,7 +56,7 @@ describe('the model', { timeout: 120_000 * times }, () => {
     },
   );
 
-  it('loses nothing in takeovers either, however Orchestrator fails', async () => {
+  it('loses nothing while Orchestrator may still have its right, however it fails', async () => {
     await inEach(withFailingArbiter(troubles({ count: 3 })), 40, (history) =>
       expect(recovered(history, true).world.violations).toEqual([]),
     );

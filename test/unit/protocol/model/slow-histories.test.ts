@@ -106,20 +106,6 @@ it.each<[string, Partial<Setting>, readonly Step[]]>([
   expect(followMs).toBeLessThanOrEqual(30_000);
 });
 
-it('loses nothing in a takeover during which the primary restarts, takes writes and gets its replicas back', () => {
-  const steps: readonly Step[] = [
-    ['takeover', 0, 719],
-    ['mysqld dies', 0, 443],
-    ['takeover', 'primary', 12_589],
-    ['mysqld dies', 'primary', 6_224],
-    ['false death', 1, 6_028],
-  ];
-  const events = steps.map(([kind, who, after]) => ({ kind, who, other: 0, after }));
-  const { world, commitMs } = recovered({ ...usual, seed: 6, roleStore: 'ssm', events }, true);
-  expect(world.violations).toEqual([]);
-  expect(commitMs).toBeDefined();
-});
-
 describe.each(['first', 'backstop'] as const)('a second loss, where the agents elect as %s,', (elects) => {
   const lostAgain = (afterMs: number, seed: number) => {
     const steps: readonly Step[] = [

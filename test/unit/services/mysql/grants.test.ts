@@ -48,7 +48,7 @@ describe('the grants', () => {
     ]);
   });
 
-  it('of Orchestrator are what it moves replicas and sets read_only with', () => {
+  it('of Orchestrator let it move replicas, but not change read_only', () => {
     expect(mariadb.grants('orchestrator')[0]?.what.split(', ')).toEqual([
       'RELOAD',
       'PROCESS',
@@ -57,7 +57,6 @@ describe('the grants', () => {
       'REPLICA MONITOR',
       'REPLICATION SLAVE ADMIN',
       'REPLICATION MASTER ADMIN',
-      'READ_ONLY ADMIN',
       'BINLOG ADMIN',
       'CONNECTION ADMIN',
     ]);
@@ -67,7 +66,6 @@ describe('the grants', () => {
       'REPLICATION SLAVE',
       'REPLICATION CLIENT',
       'REPLICATION_SLAVE_ADMIN',
-      'SYSTEM_VARIABLES_ADMIN',
       'CONNECTION_ADMIN',
       'SESSION_VARIABLES_ADMIN',
     ]);

@@ -37,6 +37,8 @@ interface Given {
   readonly record?: Partial<RoleRecord>;
   readonly executed?: string;
   readonly elects?: true;
+  /** What the primary's agent publishes of Orchestrator's right. */
+  readonly right?: 'gone' | 'held';
 }
 
 /** i-2, which followed i-1 in epoch 1, and follows i-3 unless said otherwise. */
@@ -47,6 +49,7 @@ const list = ({
   record,
   executed,
   elects,
+  right,
 }: Given = {}) => {
   const state = noted({}, astray === undefined ? {} : { 'mysql.astray': astray });
   const more = executed === undefined ? {} : { executed };
@@ -59,7 +62,13 @@ const list = ({
     roles,
     ...(elects && {
       election: { elects: 'backstop', hasSeenPrimary: true },
-      peers: [by.peer('i-1', { acknowledged: 1, voters: 1 }, { executed: '0-1-9', readOnly: false })],
+      peers: [
+        by.peer(
+          'i-1',
+          { acknowledged: 1, voters: 1 },
+          { executed: '0-1-9', readOnly: false, ...(right && { arbiterRight: right }) },
+        ),
+      ],
     }),
     ...(arbiter === undefined ? {} : { arbiter }),
   });
@@ -76,6 +85,14 @@ describe('a replica that was repointed within an epoch', () => {
     expect(waitOf(list()).because).toBe(
       'source 10.0.0.3, receiver running, applier running; it is moved back in 30 s unless a takeover runs',
     );
+  });
+
+  it('is moved back at once from a chain that no takeover can use', () => {
+    const record = { writers: [by.writerEntry(1, 'i-1', { noTakeovers: true })] };
+    expect(told(list({ record, elects: true, right: 'gone' }))).toContain(moved);
+    expect(told(list({ record, elects: true, right: 'held' }))).not.toContain(moved);
+    expect(told(list({ elects: true, right: 'gone' }))).not.toContain(moved);
+    expect(told(list({ record })), 'the primary may be lost').not.toContain(moved);
   });
 
   it('is left there for 30 s, longer than a failover needs until the record shows it', () => {

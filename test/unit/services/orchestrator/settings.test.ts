@@ -130,7 +130,7 @@ describe('the rendered file', () => {
 
 describe('hooks', () => {
   it('call the agent for every list that Orchestrator has, with the phase as argument', () => {
-    const lists = hookSettings({ graceful: true, failover: true });
+    const lists = hookSettings({ failover: true });
     expect(Object.keys(lists).toSorted()).toEqual(phases.map((p) => p.list).toSorted());
     for (const phase of phases) {
       expect(lists[phase.list]).toEqual([
@@ -140,21 +140,7 @@ describe('hooks', () => {
   });
 
   it('are bare commands: no placeholder reaches a shell', () => {
-    const all = Object.values(hookSettings({ graceful: true, failover: true })).flat();
+    const all = Object.values(hookSettings({ failover: true })).flat();
     expect(all.filter((command) => String(command).includes('{'))).toEqual([]);
-  });
-
-  it('veto nothing unless that is switched on, and always hold a recovery back', () => {
-    expect(hookSettings({ graceful: false, failover: false })).toMatchObject({
-      PreGracefulTakeoverProcesses: [],
-      PreFailoverProcesses: ['/usr/bin/agent failover-hook --phase pre --hold --no-veto; test $? -ne 4'],
-    });
-  });
-
-  it('are wrapped where they may abort, so that only exit 4 does', () => {
-    expect(hookSettings({ graceful: true, failover: true })).toMatchObject({
-      PreGracefulTakeoverProcesses: ['/usr/bin/agent failover-hook --phase pre-graceful; test $? -ne 4'],
-      PreFailoverProcesses: ['/usr/bin/agent failover-hook --phase pre --hold; test $? -ne 4'],
-    });
   });
 });

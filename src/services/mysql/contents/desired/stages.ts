@@ -7,6 +7,7 @@ import { sideStage } from '../../../common/desired-stage.ts';
 import type { Observed } from '../../observed.ts';
 import type { Input } from '../../options.ts';
 import { roleContextOf } from '../../replication/desired/context.ts';
+import { arbiterRightWants } from './arbiter-right.ts';
 import { eventNoteWants, eventWants, schedulerWants } from './events.ts';
 import { privilegeWants } from './privileges.ts';
 import { replacedAccountWants } from './replaced-accounts.ts';
@@ -17,6 +18,7 @@ const parts: { readonly [part: string]: (context: ContentContext) => readonly Wa
   scheduler: schedulerWants,
   'event-notes': eventNoteWants,
   privileges: privilegeWants,
+  'orchestrator-right': arbiterRightWants,
   accounts: replacedAccountWants,
 };
 

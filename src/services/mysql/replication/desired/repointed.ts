@@ -8,6 +8,7 @@ import type { NoteOf } from '../../../../model/note.ts';
 import { peerStatus } from '../../../../model/peer.ts';
 import { lastKnown, type Reading } from '../../../../model/reading.ts';
 import { isRunning, unsettled } from '../../../../protocol/arbiter/recoveries.ts';
+import { rulesOutTakeovers } from '../../../../protocol/arbiter/right.ts';
 import { isStoreOut } from '../../../../protocol/arbiter/store-outage.ts';
 import { serverReport } from '../../../../protocol/terms/server-report.ts';
 import { astrayNote } from '../../notes.ts';
@@ -20,7 +21,7 @@ import type { ReplicaContext } from './context.ts';
  * seconds until its recovery is listed, the claim, and a fence wait of at most 12 s (the lease rule in docs/internals/protocol.md).
  */
 const moveBackMs = 30_000;
-/** The same while the primary's agent reports it writable. A takeover makes it read-only right after it has moved the replicas. */
+/** The same while the primary's agent reports it writable. A takeover that has the right makes it read-only right after the move. */
 const moveBackWhileWritableMs = 8_000;
 
 const namesAnother = ({ kind, successful, successor }: SeenRecovery, primary: string): boolean =>
@@ -78,18 +79,22 @@ export const repointedOf = (follow: ReplicaContext): Repointed => {
   const isOwnStop = notesOf(facts, input.service).drain?.resumes === true;
   if (replication !== undefined && wasStopped(replication) && !isOwnStop) return { kind: 'stopped' };
   const isWritable = isServed(follow);
+  const source = replication === undefined ? 'nobody' : `${replication.host}:${replication.port}`;
+  const primary = decision.writer.instance;
+  const record = lastKnown(facts.roles)?.value;
+  // The move has dropped its relay log. Until it is back, it is no witness, and a failover could not be proved.
+  if (isWritable && record !== undefined && rulesOutTakeovers(present.role, record))
+    return { kind: 'move', because: `${primary} is writable, and this server replicates from ${source}` };
   const waitMs = isWritable ? moveBackWhileWritableMs : moveBackMs;
   const because = isWritable ? undefined : takeover(follow, present.role.arbiter);
   if (because !== undefined) return { kind: 'takeover', because };
   const now = facts.at.mono;
-  const source = replication === undefined ? 'nobody' : `${replication.host}:${replication.port}`;
   const place = { epoch: decision.epoch, source, boot: facts.host.bootId };
   const { since, ...noted } = astrayNote(input.service).read(facts.state);
   if (since === undefined || !isDeepStrictEqual(noted, place)) {
     return { kind: 'waits', ms: waitMs, note: { ...place, since: now } };
   }
   if (now - since < waitMs) return { kind: 'waits', ms: since + waitMs - now };
-  const primary = decision.writer.instance;
   const seconds = Math.round((now - since) / 1_000);
   return {
     kind: 'move',

@@ -144,15 +144,12 @@ export const refusals = (world: CommitWorld): readonly string[] =>
 const hasMajority = (voters: readonly Member[]): boolean =>
   voters.filter(({ terminated }) => !terminated).length >= quorumOf(voters.length);
 
-/** An agent refuses with a remedy, a takeover whose end was not recorded must be acknowledged, or a majority is lost for good. */
+/** An agent refuses with a remedy, or a majority is lost for good. */
 export const needsPerson = (world: CommitWorld): boolean => {
   const { members, store, arbiter } = world;
   const listed = store.record.voters.at(-1)?.members.map(({ instance }) => instance) ?? [];
   return (
     refusals(world).length > 0 ||
-    arbiter.recoveries.some(
-      ({ kind, ended, acknowledged }) => kind === 'takeover' && !ended && !acknowledged,
-    ) ||
     !hasMajority(members.filter(({ id }) => listed.includes(id))) ||
     !hasMajority(members.filter(({ index }) => arbiter.peers.has(index)))
   );

@@ -1,7 +1,8 @@
 /** What the agent of a replica does while the primary stays: as src/services/mysql/replication/desired/{acknowledging,replica}.ts. */
 
 import { isRunning, successorOf, unsettled } from '../../../../../src/protocol/arbiter/recoveries.ts';
-import { isCurrent } from '../../../../../src/protocol/durability/testimony.ts';
+import { rulesOutTakeovers } from '../../../../../src/protocol/arbiter/right.ts';
+import { isCurrent, unionOf } from '../../../../../src/protocol/durability/testimony.ts';
 import { highestClaim } from '../../../../../src/protocol/record/epochs.ts';
 import { isProved, successionOf } from '../../../../../src/protocol/record/handovers.ts';
 import { freshServer } from '../../../../../src/protocol/terms/server-report.ts';
@@ -151,6 +152,15 @@ const ledAstray = (follow: Following): void => {
   if (input.local.source !== undefined && standsStill && notes.drain?.resumes !== true) return;
   const told = freshServer(input, follow.decision.writer.instance);
   const isOpen = input.election !== undefined && told.readOnly === false;
+  if (isOpen && follow.record !== undefined && rulesOutTakeovers(input, follow.record)) {
+    // Under load it is ahead of the primary's last report, but the primary's own transactions are never errant.
+    const { decision } = follow;
+    const own = input.local.executed
+      .split(',')
+      .filter((row) => row.startsWith(`${decision.writer.instance}:`));
+    setUp({ ...follow, decision: { ...decision, executed: unionOf(decision.executed, ...own) } });
+    return;
+  }
   const isHeld = isOpen && input.arbiter?.kind === 'unknown' ? false : isMoving(follow);
   notes.astraySince = isHeld ? undefined : (notes.astraySince ?? world.now);
   if (world.now - (notes.astraySince ?? world.now) >= astrayMs[isOpen ? 'open' : 'otherwise']) setUp(follow);

@@ -156,15 +156,9 @@ export const unawareVoters = () =>
     loss,
   );
 
-/** The successor of a takeover is slow to catch up, and the old primary restarts meanwhile. */
-export const restartsInTakeovers = () =>
-  historiesOf(
-    {},
-    at('applier is locked', 1),
-    at('applier is locked', 2, between(24_000, 34_000)),
-    at('takeover', 0, between(600, 2_000)),
-    at('host reboots', 0, fc.constant(40_000)),
-  );
+/** A vetoed takeover has put one replica below the other. The primary is lost after the agents have had a few passes. */
+export const chains = (setting: Partial<Setting>) =>
+  historiesOf(setting, at('takeover', 0, between(4_000, 8_000)), loss);
 
 /** The primary is gone for good. The only replica with its last commits says so, and loses its relay log before it applied them. */
 export const lostAfterDraining = () =>

@@ -114,6 +114,7 @@ export const passOf = (world: CommitWorld, member: Member): Pass => {
     gtid,
     local: {
       ...seen.local,
+      ...(world.setting.noTakeovers && { published: { mysql: { arbiterRight: 'gone' } } }),
       received: server.replicates || server.received.length > 0 ? 'pending' : 'applied',
       ...(source === undefined
         ? {}
@@ -157,7 +158,13 @@ export const statusIn = (member: Member, pass: Pass): PeerStatus => {
     ...(local.streams === true && db.applies ? { lagSeconds: 0 } : {}),
     ...(durability === undefined ? {} : { durability: durability.report }),
   };
-  const mysql = { server: self.server, adopted: false, ...(up ? told : {}), ...(inSync && { inSync }) };
+  const mysql = {
+    ...local.published?.['mysql'],
+    server: self.server,
+    adopted: false,
+    ...(up ? told : {}),
+    ...(inSync && { inSync }),
+  };
   return withBallot({ ...status, services: { ...status.services, mysql } }, input);
 };
 

@@ -5,13 +5,14 @@
 
 import type { ArbiterView } from '../../../../../src/model/arbiter.ts';
 import type { Hold } from '../../../../../src/protocol/arbiter/hold.ts';
+import { recordsNoTakeovers } from '../../../../../src/protocol/arbiter/right.ts';
 import { activationOf, highestClaim } from '../../../../../src/protocol/record/epochs.ts';
 import type { RoleInput } from '../../../../../src/protocol/terms/types.ts';
 import type { Recovery as Row } from '../../../../../src/services/orchestrator/api.ts';
 import { recoveriesWants } from '../../../../../src/services/orchestrator/desired-recoveries.ts';
 import { addressOf } from '../../../builders/mysql.ts';
 import { Arbiter, type Recovery } from '../arbiter.ts';
-import { type Host, isServing, setOpen } from '../host.ts';
+import { type Host, isServing } from '../host.ts';
 import { began } from '../look.ts';
 import { type Member, repoint, stopReceiver, stopReplication } from './database.ts';
 import type { CommitWorld } from './world.ts';
@@ -30,9 +31,6 @@ export type Failing = 'is silent' | 'does nothing' | 'never ends a recovery' | '
 
 /** The default of `block_seconds`. */
 const blockMs = 300_000;
-
-const inTakeover = (word: Hold): Hold =>
-  word === 'hold' || word === 'behind' || word === 'alive' ? 'firm' : word;
 
 export class Orchestrator extends Arbiter {
   readonly #world: CommitWorld;
@@ -67,17 +65,14 @@ export class Orchestrator extends Arbiter {
   }
 
   /** As `hold_recovery` in packaging/launcher.sh. False if it aborts the recovery. */
-  *#hook(on: Member, { uid, kind, failed }: Recovery): Steps<boolean> {
+  *#hook(on: Member, { uid, failed }: Recovery): Steps<boolean> {
     const until = this.#world.now + 10_000;
     const subjects = [uid, addressOf(`i-${failed + 1}`)];
     for (let unnamed: Hold = 'go'; this.#world.commitRules.holds; unnamed = 'abort') {
-      const [, found = unnamed] = on.db.hold.find(([subject]) => subjects.includes(subject)) ?? [];
-      const word = kind === 'takeover' ? inTakeover(found) : found;
+      const [, word = unnamed] = on.db.hold.find(([subject]) => subjects.includes(subject)) ?? [];
       if (word === 'abort') return false;
-      if (word === 'go' || word === 'behind') break;
-      if (word === 'alive' && this.#world.now >= until) return false;
-      const aborts = word === 'firm' && kind === 'takeover';
-      if (word !== 'hold' && this.#world.now >= until + (aborts ? 10_000 : 0)) return !aborts;
+      if (word === 'go') break;
+      if (word !== 'hold' && this.#world.now >= until) return word !== 'alive';
       yield;
     }
     return true;
@@ -119,32 +114,10 @@ export class Orchestrator extends Arbiter {
     this.#finish(recovery, best);
   }
 
-  /** The siblings go below the successor while the old primary still writes. Setting read_only waits for commits that wait. */
-  *#takeOver(on: Member, old: Member, best: Member): Steps {
-    const world = this.#world;
-    const isThere = (): boolean => world.reaches(on, old) && world.reaches(on, best);
+  /** A takeover puts the siblings below its successor before the hook vetoes it. */
+  #chain(on: Member, old: Member, best: Member): void {
+    if (!isServing(old) || best.db.connection === undefined) return;
     for (const other of this.#replicasOf(on, old.index)) if (other !== best) repoint(other, best.index);
-    yield;
-    if (!(yield* this.#until(() => old.db.waiting.length === 0, 30_000)) || !isThere()) return;
-    setOpen(old, false, world.now);
-    const last = [...old.server.executed];
-    const hasAll = (): boolean => last.every((row) => best.server.executed.has(row));
-    if (!(yield* this.#until(hasAll, 20_000)) || !isThere() || world.members[this.leader] !== on) return;
-    const recovery = this.#register(on, old.index, 'takeover');
-    if (!(yield* this.#hook(on, recovery)) || !world.reaches(on, best)) {
-      if (world.reaches(on, old)) setOpen(old, true, world.now);
-      // `agent switchover` does that.
-      recovery.acknowledged = true;
-      return;
-    }
-    this.#finish(recovery, best);
-    repoint(best, undefined);
-    best.db.epoch = undefined;
-    setOpen(best, true, world.now);
-    this.master = best.index;
-    if (!world.reaches(on, old)) return;
-    setOpen(old, false, world.now);
-    repoint(old, best.index);
   }
 
   override begin(failed: number, kind: Recovery['kind']): void {
@@ -155,16 +128,13 @@ export class Orchestrator extends Arbiter {
     const isBusy = this.#runs.some((run) => run.on === on);
     const best = this.#pick(this.#replicasOf(on, failed));
     if (best === undefined || isBusy) return;
-    // `agent switchover` refuses these.
-    const isFit = best.db.connection !== undefined && best.agent.alive && old.agent.alive && isServing(old);
-    if (kind === 'takeover' && (!isFit || this.recoveries.some(({ acknowledged }) => !acknowledged))) return;
-    if (kind !== 'takeover' && this.failing === 'never ends a recovery')
-      return void this.#register(on, failed, kind);
-    const steps =
-      kind === 'takeover'
-        ? this.#takeOver(on, old, best)
-        : this.#recover(on, this.#register(on, failed, kind));
-    this.#runs.push({ on, boot: on.db.boot, steps });
+    if (kind === 'takeover') {
+      this.#chain(on, old, best);
+      return;
+    }
+    const recovery = this.#register(on, failed, kind);
+    if (this.failing !== 'never ends a recovery')
+      this.#runs.push({ on, boot: on.db.boot, steps: this.#recover(on, recovery) });
   }
 
   /** Each run ends its own recovery. */
@@ -186,9 +156,10 @@ export class Orchestrator extends Arbiter {
       ({ endedAt, failed }, i, all) =>
         endedAt !== undefined || all.slice(0, i).every((r) => r.failed.host !== failed.host),
     );
-    const told = recoveries?.map((one) =>
-      isUnknown && one.kind !== 'takeover' ? { ...one, kind: 'other' as const } : one,
-    );
+    const noTakeovers = recordsNoTakeovers(this.#world.store.record);
+    const told = recoveries
+      ?.map((one) => (noTakeovers && one.kind === 'takeover' ? { ...one, kind: 'master' as const } : one))
+      .map((one) => (isUnknown && one.kind !== 'takeover' ? { ...one, kind: 'other' as const } : one));
     return view && told && { ...view, recoveries: told };
   }
 

@@ -34,6 +34,8 @@ export interface Setting {
   readonly goingFirst?: number;
   /** The index of a host whose agent has to be upgraded. It counts itself among the candidates. */
   readonly outdated?: number;
+  /** Orchestrator's right to change read_only is gone, as in a new cluster. Otherwise the agents must assume that it is not. */
+  readonly noTakeovers?: true;
 }
 
 /** As each driver's `mostAcks`. */
@@ -106,6 +108,7 @@ export class CommitWorld extends World {
       {
         ...claim,
         safeDefaults: true,
+        ...(setting.noTakeovers && { noTakeovers: true }),
         origin: { defaults: formedNow.database, adopted: false },
         ...(durability === 'lossless' ? { lossless: { acks: acksOf(setting) } } : {}),
       },

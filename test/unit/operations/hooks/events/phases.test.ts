@@ -30,16 +30,18 @@ describe('the policy of the phases', () => {
     expect(rows).toEqual(policyTable());
   });
 
-  it('is what is configured: a list that may stop something vetoes only if asked to, and passes on no code but 4', () => {
-    const off = hookSettings({ graceful: false, failover: false });
-    const on = hookSettings({ graceful: true, failover: true });
-    for (const { name, list, nonZero, veto } of phases) {
-      const bare = `/usr/bin/agent failover-hook --phase ${name}`;
-      const harmless = nonZero === 'logged' ? bare : `${bare} || true`;
-      const held = name === 'pre' ? `${bare} --hold` : bare;
-      const unasked = name === 'pre' ? [`${held} --no-veto; test $? -ne 4`] : [];
-      expect([list, off[list]]).toEqual([list, veto === 'never' ? [harmless] : unasked]);
-      expect([list, on[list]]).toEqual([list, [veto === 'never' ? harmless : `${held}; test $? -ne 4`]]);
+  it('is what is configured: no takeover goes on, and only exit code 4 stops a recovery', () => {
+    for (const failover of [false, true]) {
+      for (const { name, list, nonZero, veto } of phases) {
+        const ending = {
+          never: nonZero === 'logged' ? '' : ' || true',
+          takeover: '; exit 4',
+          recovery: ` --hold${failover ? '' : ' --no-veto'}; test $? -ne 4`,
+        }[veto];
+        expect(hookSettings({ failover })[list]).toEqual([
+          `/usr/bin/agent failover-hook --phase ${name}${ending}`,
+        ]);
+      }
     }
   });
 });

@@ -7,6 +7,7 @@ import { phases } from '../../../../../src/operations/hooks/events/phases.ts';
 import {
   decideVeto,
   type Maintenance,
+  takeoverVeto,
   vetoContent,
   vetoLifeMs,
 } from '../../../../../src/operations/hooks/events/veto.ts';
@@ -16,11 +17,23 @@ const maintenance: Maintenance = { reason: 'moving to new disks', by: 'ada' };
 const declared = vetoContent(maintenance, at) ?? '';
 
 const pre = { phase: 'pre', values: { COMMAND: '' } };
-const takeover = { phase: 'pre-graceful', values: { COMMAND: 'graceful-master-takeover' } };
+
+it.each([
+  ['pre-graceful', 'graceful-master-takeover', true],
+  ['pre-graceful', '', true],
+  ['pre', 'graceful-master-takeover', true],
+  ['pre', 'force-master-takeover', true],
+  ['pre', 'force-master-failover', false],
+  ['pre', '', false],
+  ['detection', 'graceful-master-takeover', false],
+])('phase %s of the command "%s" vetoes a takeover: %s', (phase, COMMAND, vetoes) => {
+  expect(takeoverVeto({ phase, values: { COMMAND } })?.endsWith('run: agent switchover') ?? false).toBe(
+    vetoes,
+  );
+});
 
 describe('a declared maintenance', () => {
-  it('stops a takeover and a recovery, and says whose it is', () => {
-    expect(decideVeto(takeover, declared, at.mono)).toBe('ada: moving to new disks');
+  it('stops a recovery, and says whose it is', () => {
     expect(decideVeto(pre, declared, at.mono)).toBe('ada: moving to new disks');
   });
 
@@ -28,23 +41,9 @@ describe('a declared maintenance', () => {
     const stopped = phases.filter(
       ({ name }) => decideVeto({ ...pre, phase: name }, declared, at.mono) !== undefined,
     );
-    expect(stopped.map((p) => p.name)).toEqual(['pre-graceful', 'pre']);
+    expect(stopped.map((p) => p.name)).toEqual(['pre']);
     expect(decideVeto({ ...pre, phase: 'unknown' }, declared, at.mono)).toBeUndefined();
   });
-
-  it.each([
-    ['graceful-master-takeover'],
-    ['graceful-master-takeover-auto'],
-    ['GRACEFUL'],
-    ['\u001b'],
-    [undefined],
-  ])(
-    'never stops the recovery that is a part of a takeover, nor one whose command cannot be read: %j',
-    (command) => {
-      const values: { [name: string]: string } = command === undefined ? {} : { COMMAND: command };
-      expect(decideVeto({ phase: 'pre', values }, declared, at.mono)).toBeUndefined();
-    },
-  );
 
   it('runs out by itself, on the clock that nobody can set', () => {
     expect(decideVeto(pre, declared, at.mono + vetoLifeMs - 1)).toBeDefined();

@@ -46,8 +46,19 @@ const declare = (): void => {
 const stored = (): readonly unknown[] =>
   readdirSync(inbox()).map((name) => JSON.parse(readFileSync(join(inbox(), name), 'utf8')) as unknown);
 
+const withoutTakeover = phases.filter(({ veto }) => veto !== 'takeover');
+
+it.each([
+  [['--phase', 'pre-graceful'], 'graceful-master-takeover'],
+  [['--phase', 'pre', '--hold', '--no-veto'], 'force-master-takeover'],
+])('the hook %j vetoes a %s with the command to use, and its event says so', (argv, ORC_COMMAND) => {
+  const advice = expect.stringMatching(/run: agent switchover$/);
+  expect(call(argv, { env: { ORC_COMMAND } })).toMatchObject({ code: 4, line: advice });
+  expect(stored()).toMatchObject([{ veto: advice }]);
+});
+
 describe('a hook', () => {
-  it.each(phases.map((p) => p.name))('of phase %s exits 0 and stores its event', (phase) => {
+  it.each(withoutTakeover.map((p) => p.name))('of phase %s exits 0 and stores its event', (phase) => {
     expect(call(['--phase', phase])).toMatchObject({
       code: 0,
       kept: 'stored',
@@ -62,7 +73,7 @@ describe('a hook', () => {
     expect(stored()).toHaveLength(1);
   });
 
-  it.each(phases.map((p) => p.name))('of phase %s exits 0 where it cannot store it', (phase) => {
+  it.each(withoutTakeover.map((p) => p.name))('of phase %s exits 0 where it cannot store it', (phase) => {
     writeFileSync(inbox(), 'a file is in its place');
     expect(call(['--phase', phase])).toMatchObject({
       code: 0,
@@ -96,7 +107,7 @@ describe('a hook', () => {
 });
 
 describe('during a declared maintenance a hook', () => {
-  it.each(phases.map((p) => [p.name, p.veto === 'never' ? 0 : 4] as const))(
+  it.each(withoutTakeover.map((p) => [p.name, p.veto === 'never' ? 0 : 4] as const))(
     'of phase %s exits %i, and its event says so',
     (phase, code) => {
       declare();
