@@ -69,6 +69,14 @@ describe('the status for peers', () => {
     return view.ownStatus()?.ageMs;
   };
 
+  it('names the peers that do not answer', () => {
+    const peers = [
+      { instance: 'i-2', address: '10.0.0.2', status: fakeStatus('i-2', '10.0.0.2') },
+      { instance: 'i-3', address: '10.0.0.3', because: 'no answer' },
+    ];
+    expect(setUp([], { ...facts(), peers }).view.ownStatus()?.about?.misses).toEqual(['i-3']);
+  });
+
   it('has the time since this agent renewed the lease of an older epoch, rounded down', () => {
     const { view, clock, proofs } = setUp([]);
     const { mono } = clock.now();
