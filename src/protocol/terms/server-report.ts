@@ -50,7 +50,7 @@ export const serverReport = declareReport('A replicated database server', {
     .enum(['brief', 'lasting'])
     .describe('beside Orchestrator: the agent cannot read the role store, and whether that has lasted 4 s'),
   down: field.flag("the server's unit does not run"),
-  starts: field.flag('it is down, and has been started again'),
+  starts: field.flag('it is down, and is starting again with little to replay'),
   givesWay: field.flag('it has crashed, and its agent keeps it down for a successor'),
   full: field.flag('the server has no connection left for its agent'),
   held: field.flag('it is read-only, and an operator wants that'),

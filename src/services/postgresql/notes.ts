@@ -54,6 +54,12 @@ export const replicatorNote = declareNote(
   },
 );
 
+export const warningsNote = declareNote(
+  '<service>.warnings',
+  "The primary's settings have sent its warnings to the journal ever since its promotion",
+  { start: field.text("systemd's id of the server's start") },
+);
+
 export const fillNote = declareNote('<service>.fill', "Attempts to copy or rewind a member's data", {
   server: field.text('the identity of the new data'),
   tries: field.number('how many were begun'),

@@ -24,8 +24,8 @@ import { peerOf } from '../../terms/voters.ts';
 
 /** How long each cause must have lasted before an agent votes, ms. */
 export const patienceMs = {
-  /** A crashed server with little to replay is back before an election would end. */
-  starting: 1_000,
+  /** A server with little to replay is back before a failover would end. This bounds a start that is slow for another reason. */
+  starting: 5_000,
   /** The lease, so a pause that the primary would ride out starts no election. */
   silent: defaultTerms.leaseMs,
   /** Its host is up and its server still sends its log, so the next agent may make it writable again. */
@@ -86,6 +86,7 @@ const causeOf = ({ input, top, report, isOpened, isOwn, own }: Seen): OutageCaus
 const isDue = (
   { input, top, isOwn, address, own, report }: Seen,
   { cause, since, causeSince }: Outage,
+  hasVoted: boolean,
 ): boolean => {
   const forMs = input.at.mono - causeSince;
   const isSent = own.streams && own.replicatesFrom === address;
@@ -93,7 +94,8 @@ const isDue = (
     case 'resigned':
       return true;
     case 'down':
-      return report?.starts !== true || input.at.mono - since >= patienceMs.starting;
+      // A restart does not call off an election that has begun.
+      return hasVoted || report?.starts !== true || input.at.mono - since >= patienceMs.starting;
     case 'silent': {
       // A receiver takes longer than this to notice that a host is gone.
       const isUp = isSent && !peerOf(input, top.holder.instance)?.unreachable;
@@ -199,9 +201,10 @@ export const trackElection = (tracked: Tracked | undefined, snapshot: ElectionIn
   };
   const bootMs = opened.lossless === undefined ? patienceMs.unseen : isColdStart ? patienceMs.coldStart : 0;
   const mayBoot = !election.hasSeenPrimary && mono - outage.since < bootMs;
-  if (!votes || mayBoot || !isDue(seen, outage)) return { election: { ...election, outage }, mono };
-  const votedAt = (before?.outage?.epoch === top.epoch ? before.outage.votedAt : undefined) ?? mono;
-  return { election: { ...election, outage: { ...outage, votedAt } }, mono };
+  const votedAt = before?.outage?.epoch === top.epoch ? before.outage.votedAt : undefined;
+  if (!votes || mayBoot || !isDue(seen, outage, votedAt !== undefined))
+    return { election: { ...election, outage }, mono };
+  return { election: { ...election, outage: { ...outage, votedAt: votedAt ?? mono } }, mono };
 };
 
 /** The vote that this agent publishes. */

@@ -1,61 +1,96 @@
-/** Finds in the journal whether clients have cancelled commits that waited. The server logs that before it reports their success. */
+/**
+ * Finds in the journal whether clients have cancelled commits that waited. The server logs that before it reports their success. A
+ * journal without that warning proves something only if the server would have written it there, and nothing was dropped.
+ */
+import * as z from 'zod';
 import type { ServicePorts } from '../../../engine/profile/ports.ts';
 import type { CallContext } from '../../../model/call.ts';
-import { unitOf, within } from '../../common/observe.ts';
+import { within } from '../../common/observe.ts';
 import type { Input } from '../options.ts';
 import { placesOf } from '../places.ts';
 
 const cancel = 'canceling wait for synchronous replication due to user request';
 const promotion = 'database system is ready to accept connections';
 
-const newestEntry = ['journalctl', '--quiet', '--reverse', '--lines=1', '--output=cat'];
+/** The settings that a reload, a role or a database can change so that the warning is not found. */
+const hiding = 'log_destination|log_min_messages|lc_messages';
 
-/** Empty if there is none, and undefined if the journal is too slow. */
-const newestLine = async (
-  input: Input,
-  { processes }: ServicePorts,
+/** Whether every session writes its warnings to the unit's standard error, in English. */
+export const logsWarningsSql = `NOT current_setting('logging_collector')::bool AND current_setting('log_destination') ~* 'stderr'
+    AND current_setting('log_min_messages') ~ '^(debug.?|info|notice|warning)$' AND current_setting('lc_messages') ~ '^(C|POSIX|en|)([._]|$)'
+    AND NOT EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) AS line WHERE line ~* '^(${hiding})=')`;
+
+/** journald's id of its entry "Suppressed N messages from UNIT". */
+const suppressed = 'a596d6fe7bfa4994828e72309e95d61e';
+
+const entryShape = z.object({
+  _BOOT_ID: z.string(),
+  _STREAM_ID: z.string().optional(),
+  __MONOTONIC_TIMESTAMP: z.coerce.number(),
+});
+
+/** Undefined if there is none. Rejects if the search fails, or is too slow. */
+const newestEntry = async (
+  { processes }: Pick<ServicePorts, 'processes'>,
   ctx: CallContext,
   ...filters: readonly string[]
-): Promise<string | undefined> => {
-  const argv = [...newestEntry, `--unit=${placesOf(input).unit}`, ...filters];
-  const result = await processes.run(argv, {}, ctx).catch(() => undefined);
-  return result?.timedOut ? undefined : result?.stdout;
-};
-
-/**
- * The journal's id of this boot, from an entry of the running agent. Times do not tell boots apart, because a clock may have been set
- * back. And in a container, a service may see another id than the journal has.
- */
-const bootInJournal = async (
-  { processes, units }: ServicePorts,
-  ctx: CallContext,
-): Promise<string | undefined> => {
-  const { invocation } = await unitOf(units, 'hostkeel.service', ctx);
+): Promise<z.infer<typeof entryShape> | undefined> => {
   const argv = [
-    ...newestEntry,
-    '--output-fields=_BOOT_ID',
-    '--output=export',
-    `_SYSTEMD_INVOCATION_ID=${invocation}`,
+    'journalctl',
+    '--quiet',
+    '--reverse',
+    '--lines=1',
+    '--output=json',
+    '--output-fields=_STREAM_ID',
   ];
-  return /^_BOOT_ID=(\w{32})$/m.exec((await processes.run(argv, {}, ctx)).stdout)?.[1];
+  const { code, stdout, stderr, timedOut } = await processes.run([...argv, ...filters], {}, ctx);
+  if (stdout !== '') return entryShape.parse(JSON.parse(stdout));
+  // A pattern without a match exits with 1.
+  if (timedOut || stderr !== '' || (code !== 0 && code !== 1))
+    throw new Error(`journalctl has failed: ${stderr}`);
+  return undefined;
 };
 
-/** For a former primary. Undefined unless the journal is whole from its promotion on, which it is not after a reboot. */
-export const wasCancelled = async (
+/** The start in which a former primary last took writes. The ids are systemd's. */
+export interface LastStart {
+  readonly id: string;
+  /** The id of the start that runs now. */
+  readonly present: string;
+  /** It wrote all the WAL that the successor lacks, and `logsWarningsSql` held whenever the agent looked. */
+  readonly isWatched: boolean;
+}
+
+const searchStart = async (
+  unit: string,
+  { id, present, isWatched }: LastStart,
+  newest: (...filters: readonly string[]) => ReturnType<typeof newestEntry>,
+): Promise<boolean | undefined> => {
+  const writtenBy = (start: string) => [`_SYSTEMD_INVOCATION_ID=${start}`, '_TRANSPORT=stdout'];
+  // journald reports what it has suppressed before it stores a later line of the unit.
+  const later = await newest(...writtenBy(present));
+  // Rotation drops the oldest entries first.
+  const first = await newest(...writtenBy(id), `--grep=${promotion}`);
+  if (first?._STREAM_ID === undefined) return undefined;
+  // The line of a backend that has exited may lack the start's id, but it has the stream's.
+  const stream = `_STREAM_ID=${first._STREAM_ID}`;
+  if (await newest(stream, `--grep=${cancel}`)) return true;
+  // A power loss takes the journal's last entries.
+  if (!isWatched || later?._BOOT_ID !== first._BOOT_ID) return undefined;
+  const doubts = `--grep=parameter "(${hiding})" (changed|removed)|^Suppressed \\d+ messages from .*${RegExp.escape(unit)}`;
+  const doubt = await newest(doubts, stream, '+', `MESSAGE_ID=${suppressed}`, `_BOOT_ID=${first._BOOT_ID}`);
+  return doubt === undefined || doubt.__MONOTONIC_TIMESTAMP < first.__MONOTONIC_TIMESTAMP ? false : undefined;
+};
+
+/** Whether a client has cancelled a waiting commit in that start. Undefined if the journal cannot tell. */
+export const wasCancelled = (
   input: Input,
-  ports: ServicePorts,
+  start: LastStart,
+  ports: Pick<ServicePorts, 'processes'>,
   ctx: CallContext,
 ): Promise<boolean | undefined> => {
   const patient = within(ctx, 8_000);
-  const boot = await bootInJournal(ports, patient).catch(() => undefined);
-  if (boot === undefined) return undefined;
-  const pattern = `--grep=${cancel}|${promotion}|^Suppressed \\d+ messages`;
-  const line = (await newestLine(input, ports, patient, pattern, `--boot=${boot}`)) ?? '';
-  if (line.includes(cancel)) return true;
-  const hidesWarnings = Object.keys(input.options.settings).some(
-    (name) => name.toLowerCase() === 'log_min_messages',
-  );
-  return line.includes(promotion) && !hidesWarnings ? false : undefined;
+  const newest = (...filters: readonly string[]) => newestEntry(ports, patient, ...filters);
+  return searchStart(placesOf(input).unit, start, newest).catch(() => undefined);
 };
 
 const dayMs = 86_400_000;
@@ -74,11 +109,15 @@ export const cancelsLately = async (
 ): Promise<boolean> => {
   const { at, from, foundAt } = searches.get(input.service) ?? { at: 0, from: now - dayMs, foundAt: 0 };
   if (Math.abs(now - at) < everyMs) return now - foundAt < dayMs;
-  const filters = [`--grep=${cancel}`, `--since=@${Math.floor(from / 1_000)}`];
-  const line = await newestLine(input, ports, within(ctx, 1_000), ...filters);
-  const found = line?.includes(cancel) ? now : foundAt;
+  const filters = [
+    `--unit=${placesOf(input).unit}`,
+    `--grep=${cancel}`,
+    `--since=@${Math.floor(from / 1_000)}`,
+  ];
+  const entry = await newestEntry(ports, within(ctx, 1_000), ...filters).catch(() => 'failed' as const);
+  const found = typeof entry === 'object' ? now : foundAt;
   // A search that took too long is tried again on the newer half.
-  searches.set(input.service, { at: now, from: line === undefined ? (from + now) / 2 : now, foundAt: found });
+  searches.set(input.service, { at: now, from: entry === 'failed' ? (from + now) / 2 : now, foundAt: found });
   return now - found < dayMs;
 };
 

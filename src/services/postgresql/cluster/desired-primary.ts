@@ -15,7 +15,7 @@ import { inIncarnation, resigningNote, unattachedNote } from '../../common/repli
 import { beforeChange, closeSessions } from '../../common/replication/sessions.ts';
 import { evenPaused, refuse } from '../../common/wants.ts';
 import { uniqueOf } from '../desired-data.ts';
-import { replicatorNote } from '../notes.ts';
+import { replicatorNote, warningsNote } from '../notes.ts';
 import { placesOf } from '../places.ts';
 import { asked } from '../settings.ts';
 import { holdingBack } from '../slots/settings.ts';
@@ -69,8 +69,13 @@ export const promotionWants = (context: Context, decision: Decided<'open'>): rea
   const { input, facts, observed, member, server, role } = context;
   const { epoch, because } = decision;
   const history = `${placesOf(input).data}/pg_wal/${historyName(server.timeline)}`;
+  const warnings = warningsNote(input.service);
+  const notes = {
+    ...unattachedNote(input.service).write(inIncarnation(facts, { epoch })),
+    ...(server.logsWarnings ? warnings.write({ start: role.local.start }) : warnings.clear()),
+  };
   const tagging = [
-    noteStep(context, unattachedNote(input.service).write(inIncarnation(facts, { epoch })), because),
+    noteStep(context, notes, because),
     writeStep(
       context,
       history,
@@ -134,9 +139,18 @@ const replicatorWants = (context: Context): readonly Want[] => {
   ];
 };
 
+/** Once the journal may have missed a warning, it proves nothing about this start any more. */
+const warningsWants = (context: Context): readonly Want[] => {
+  const noted = warningsNote(context.input.service);
+  return context.server.logsWarnings || noted.isEmpty(context.facts.state)
+    ? []
+    : [evenPaused(noteStep(context, noted.clear(), 'its warnings may no longer reach the journal'))];
+};
+
 export const serveWants = (context: Context, { epoch, noted }: Decided<'serve'>): readonly Want[] => [
   ...(noted ? [] : [noteActivation(context.facts, context.role, epoch, 'open')]),
   ...quorumSteps(context),
+  ...warningsWants(context),
   ...replicatorWants(context),
 ];
 

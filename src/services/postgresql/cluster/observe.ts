@@ -26,8 +26,9 @@ import { parseMemberFile } from './observed.ts';
 import { memberPlacesOf } from './places.ts';
 import { positionAt } from './position.ts';
 import { isFailingToStream, needsAnswer } from './rejoin.ts';
-import { holderReport, inProtocol, isClosed } from './reports.ts';
-import { returnedOf } from './returned.ts';
+import { hasLittleToReplay } from './replay.ts';
+import { holderReport, inProtocol, isClosed, isHolder } from './reports.ts';
+import { lastStartOf } from './returned.ts';
 import { readServerState } from './server-state.ts';
 import { parseShutdown } from './shutdown.ts';
 import { certificateSource } from './verification.ts';
@@ -163,8 +164,13 @@ export const observeMember = async (
     single.unit.kind === 'known' &&
     (single.unit.value.active !== 'active' || (single.unit.value.startedAt ?? 0) > at.wall);
   const outside = await observeSource(input, base, ports, { files, server: first.server }, single.binaries);
+  const { member } = lastKnown(files)?.value ?? {};
+  const isAwaited = (first.isDown || isOther) && member?.kind === 'ok' && isHolder(base, member.value.server);
   const cluster = {
     ...outside,
+    ...(isAwaited && {
+      hasLittleToReplay: await hasLittleToReplay(placesOf(input).data, ports.files).catch(() => false),
+    }),
     files,
     isFilling,
     shutdown:
@@ -193,9 +199,8 @@ export const observeMember = async (
   }
   const conninfo = conninfoOf(input, base, single, holder.address);
   const primary = await attempt(at, () => askPrimary(conninfo, binaries, holder.address, ports, ctx));
-  const cancelled = returnedOf(input, base, observed)?.saves && {
-    wasCancelled: await wasCancelled(input, ports, ctx),
-  };
+  const last = lastStartOf(input, base, observed);
+  const cancelled = last && { wasCancelled: await wasCancelled(input, last, ports, ctx) };
   return { ...single, cluster: { ...cluster, primary, ...cancelled } };
 };
 

@@ -97,6 +97,8 @@ export interface ServerDetails {
   /** It writes its dirty buffers at the agent's request. */
   readonly isCheckpointing: boolean;
   readonly hasReplicator: boolean;
+  /** Its settings send the warning about a cancelled commit to the journal. */
+  readonly logsWarnings?: boolean;
   readonly slotState: SlotState;
   /** Besides the built-in ones. A copy cannot replace their directories. */
   readonly tablespaces: readonly string[];
@@ -203,6 +205,8 @@ export interface MemberSeen {
   readonly isSilent?: boolean;
   /** While the server does not answer: the last clean shutdown of a primary, if any, and the position at which it ended. */
   readonly shutdown?: (Shutdown & { readonly position: string }) | undefined;
+  /** Only while the primary is down. */
+  readonly hasLittleToReplay?: boolean;
   readonly isFilling: boolean;
   /** Only on the host that follows or copies a physical source. */
   readonly outside?: Outside;

@@ -327,7 +327,10 @@ export const publishMember = (input: Input, observed: Observed, facts: Facts): P
       ...(((isOrdered && isUnattached(facts, input.service)) ||
         recoversFromRewind(input, facts, observed)) && { rejoins: true }),
       ...(observed.cluster?.isDown &&
-        !isRestarting(input, facts, observed) && { down: true, starts: isStarting(observed) }),
+        !isRestarting(input, facts, observed) && {
+          down: true,
+          starts: isStarting(observed) && observed.cluster.hasLittleToReplay === true,
+        }),
     }),
     ...(typeof present === 'string'
       ? afterShutdown(input, facts, observed)

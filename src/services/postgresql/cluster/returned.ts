@@ -5,12 +5,14 @@ import { segmentName } from '../../../lib/postgresql-wal.ts';
 import { lastKnown } from '../../../model/reading.ts';
 import type { Want } from '../../../model/want.ts';
 import { successionOf } from '../../../protocol/record/handovers.ts';
-import { isUnattached } from '../../common/replication/notes.ts';
+import { activationIn, isUnattached } from '../../common/replication/notes.ts';
 import { awaitsReturn, returnedNote } from '../../common/replication/returned.ts';
 import { note } from '../../common/replication/steps.ts';
+import { warningsNote } from '../notes.ts';
 import type { Observed } from '../observed.ts';
 import type { Input } from '../options.ts';
 import { placesOf } from '../places.ts';
+import type { LastStart } from './cancelled-commits.ts';
 import type { Fill } from './observed.ts';
 import { savedPrefix } from './places.ts';
 import { divergence, positions, sharedWith, tipOf } from './position.ts';
@@ -46,6 +48,20 @@ export const returnedOf = (input: Input, facts: BaseFacts, observed: Observed): 
   );
   const saves = { first, last, file: `${savedPrefix}epoch-${next.epoch}.tar.gz` };
   return { epoch: next.epoch, lacks, ...(lacks.length > 0 && { saves }) };
+};
+
+/** Undefined unless the successor lacks WAL of this former primary. Each promotion begins a timeline, and tags it with its start. */
+export const lastStartOf = (input: Input, facts: BaseFacts, observed: Observed): LastStart | undefined => {
+  const { lacks = [] } = returnedOf(input, facts, observed) ?? {};
+  const server = serverOf(observed);
+  const tag = tipOf(server?.executed)?.tag;
+  const id = activationIn(facts.state, input.service)?.start;
+  const present = lastKnown(observed.unit)?.value.invocation;
+  if (lacks.length === 0 || !tag || !id?.startsWith(tag) || !present) return undefined;
+  // The present settings show a change that came after the agent's last look at that start.
+  const isLogged =
+    warningsNote(input.service).read(facts.state).start === id && server?.logsWarnings === true;
+  return { id, present, isWatched: isLogged && lacks.length === 1 };
 };
 
 /** `isSaved`: the data is replaced next, which saves the WAL first. */

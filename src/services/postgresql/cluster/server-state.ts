@@ -10,6 +10,7 @@ import { listIf } from '../../common/observe.ts';
 import type { Input } from '../options.ts';
 import { placesOf } from '../places.ts';
 import { slotStateSql, syncSettings } from '../slots/state.ts';
+import { logsWarningsSql } from './cancelled-commits.ts';
 import { sourceIn } from './connection.ts';
 import type { BasicState, ServerDetails, ServerState } from './observed.ts';
 import { checkpointSession, leadSetting, memberPlacesOf, replicator, standbySlotPrefix } from './places.ts';
@@ -50,6 +51,7 @@ const detailsQuery = `WITH settings AS (SELECT * FROM pg_settings) SELECT json_b
   'redoTimeline', (pg_control_checkpoint()).timeline_id,
   'isCheckpointing', EXISTS (SELECT FROM pg_stat_activity WHERE application_name = '${checkpointSession}' AND usename = current_user),
   'hasReplicator', EXISTS (SELECT FROM pg_authid WHERE rolname = '${replicator}' AND rolcanlogin AND rolreplication),
+  'logsWarnings', ${logsWarningsSql},
   'limits', (SELECT json_object_agg(name, setting::int) FROM settings WHERE name IN (${list(limitSettings)})),
   'raised', ARRAY(SELECT name FROM settings WHERE name IN (${list(limitSettings)}) AND source = 'command line'),
   'tablespaces', ARRAY(SELECT spcname FROM pg_tablespace WHERE spcname !~ '^pg_'),

@@ -13,9 +13,10 @@ import {
   troubles,
   unapplied,
 } from '../../../support/failover/model/commits/histories.ts';
-import { recovered } from '../../../support/failover/model/commits/liveness.ts';
-import type { Flaw } from '../../../support/failover/model/postgresql/world.ts';
+import { calm, recovered } from '../../../support/failover/model/commits/liveness.ts';
+import { type Flaw, PostgresqlWorld } from '../../../support/failover/model/postgresql/world.ts';
 import { fixedSeed, inEach, times } from '../../../support/failover/model/runs.ts';
+import { stepMs } from '../../../support/failover/model/world.ts';
 
 type Histories = fc.Arbitrary<CommitHistory>;
 
@@ -74,6 +75,29 @@ describe('a PostgreSQL cluster of the model', { timeout: 120_000 * times }, () =
       expect(asked / runs / times).toBeLessThan(0.3);
     },
   );
+
+  it.each([
+    ['keeps a killed primary that has little to replay', 3_000, true, 0, [3_000, 5_000]],
+    ['replaces one that has much to replay at once', 60_000, false, 1, [0, 3_000]],
+    ['waits five seconds for one that has little to replay and is slow', 60_000, true, 1, [5_000, 8_000]],
+  ] as const)('%s', async (_, recoveryMs, hasLittleToReplay, failovers, [least, most]) => {
+    await inEach(singleLosses({ count: 3 }), 3, ({ events: _events, ...setting }) => {
+      const world = new PostgresqlWorld({ ...setting, dialect: 'postgresql' });
+      calm(world);
+      world.run(15_000);
+      const since = world.now;
+      for (const { server, pg } of world.nodes.slice(0, 1)) {
+        Object.assign(server, { up: false, open: false });
+        pg.recovery = { until: since + recoveryMs, hasLittleToReplay };
+      }
+      const claims = () => world.store.record.writers.length - 1;
+      while (claims() === 0 && world.writer === undefined && world.now - since <= most) world.run(stepMs);
+      expect(world.now - since).toBeGreaterThanOrEqual(least);
+      expect(world.now - since).toBeLessThanOrEqual(most);
+      expect(commitsAgain(world, 30_000)).toBe(true);
+      expect([world.violations, world.books.lost, claims()]).toEqual([[], [], failovers]);
+    });
+  });
 
   it('keeps its promise amid switchovers, whose successors rely on the control file', async () => {
     await inEach(amidSwitchovers(troubles({ count: 3 })), 30, (history) =>

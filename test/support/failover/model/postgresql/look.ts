@@ -140,11 +140,23 @@ const observe = (
     ? known(world.flaw.server?.(stateOf(node)) ?? stateOf(node), at)
     : unknown<ServerState>('it does not run');
   const shutdown = up ? undefined : (world.flaw.shutdown ?? node.pg.shutdown);
-  const cluster = { files: known(filesOf(node), at), server, isDown: !up, isFilling: false, shutdown };
+  const { recovery } = node.pg;
+  const cluster = {
+    files: known(filesOf(node), at),
+    server,
+    isDown: !up,
+    isFilling: false,
+    shutdown,
+    hasLittleToReplay: recovery?.hasLittleToReplay ?? true,
+  };
   const observed = {
     cluster,
     unit: known(
-      { ...unit, invocation: `s${start}`, active: up ? 'active' : shutdown ? 'activating' : 'inactive' },
+      {
+        ...unit,
+        invocation: `s${start}`,
+        active: up ? 'active' : shutdown || recovery ? 'activating' : 'inactive',
+      },
       at,
     ),
     disk: known({ marker: { kind: 'ok', value: { id: '' } }, data: [] }, at),

@@ -27,6 +27,8 @@ export interface Postgres {
   loaded: string;
   boot: number;
   isUnpromoted: boolean;
+  /** systemd starts it again after a crash. Its recovery lasts until then, in true ms. */
+  recovery?: { readonly until: number; readonly hasLittleToReplay: boolean } | undefined;
   /** The copy of the control file from a primary's last clean shutdown. It stays until the next one, or a reboot. */
   shutdown?: MemberSeen['shutdown'];
   member: MemberFile;

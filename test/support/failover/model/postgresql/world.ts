@@ -81,7 +81,8 @@ export class PostgresqlWorld extends CommitWorld {
   /** It answers only once it has replayed its WAL. */
   protected override start(node: Node): void {
     const { pg, db } = node;
-    if (pg.order !== undefined) return;
+    if (pg.order !== undefined || this.now < (pg.recovery?.until ?? 0)) return;
+    pg.recovery = undefined;
     startServer(node, this.now, false);
     this.flaw.start?.(node);
     Object.assign(db, { epoch: undefined, waiting: [], connection: undefined, lockedUntil: 0 });
@@ -93,6 +94,7 @@ export class PostgresqlWorld extends CommitWorld {
   protected override work(node: Node): void {
     const { pg, db, server } = node;
     if (pg.boot !== db.boot) Object.assign(pg, { boot: db.boot, roleText: '', shutdown: undefined });
+    if (node.powered && !server.up && pg.recovery !== undefined) this.start(node);
     if (!node.powered || !server.up) return;
     commit(this, node, (row) => append(node, { row }));
     stream(this, node);

@@ -81,13 +81,42 @@ describe('a replica votes against the primary', () => {
   it.each<[string, PeerAnswer, number]>([
     ['at once when its server is down', telling({ down: true }), 1],
     ['at once when it has resigned', telling({ resigned: 1 }), 1],
-    ['a second later if that server is starting again', telling({ down: true, starts: true }), 2],
+    [
+      'five seconds later if that server is starting with little to replay',
+      telling({ down: true, starts: true }),
+      6,
+    ],
     ['at once when its instance has other data', telling({ server: 'other', readOnly: true }), 1],
     ['a lease after its last sign of life', by.silent('i-1'), 3],
     ['when its server has not answered for seven seconds', telling({}), 8],
     ['when it has stayed read-only for 15 s', telling({ readOnly: true }), 16],
     ['sooner if it votes against itself', telling({ readOnly: true }, 1), 4],
   ])('%s', (_, primary, second) => expect(votesAt(primary)).toBe(second));
+
+  it('as soon as a start turns out to have much to replay', () => {
+    const peers = (second: number) =>
+      second === 0 ? {} : { peers: [telling({ down: true, starts: second < 3 })] };
+    expect(votesAt(by.silent('i-1'), peers)).toBe(3);
+  });
+
+  it('and keeps its vote when a silent primary turns out to be starting', () => {
+    const primaries = [telling({ readOnly: false }), by.silent('i-1'), telling({ down: true, starts: true })];
+    let tracked: Tracked | undefined;
+    const votes = [0, 3_000, 3_500].map((mono, pass) => {
+      const at = { wall: by.now.wall + mono, mono };
+      const look = {
+        at,
+        self: 'i-2',
+        service: 'mysql',
+        own: replica,
+        roles: known(recordOf(), at),
+        askedAt: 0,
+      };
+      tracked = trackElection(tracked, { ...look, peers: primaries.slice(pass, pass + 1) });
+      return tracked && ballotOf(tracked.election).lost;
+    });
+    expect(votes).toEqual([undefined, 1, 1]);
+  });
 
   it('whose server still sends its log only when that server is certainly read-only', () => {
     expect(votesAt(by.silent('i-1'), () => streaming)).toBe(7);
