@@ -28,6 +28,7 @@ import { markerOf, type Observed } from '../observed.ts';
 import type { Input } from '../options.ts';
 import { type RoleContext, roleContextOf } from '../replication/desired/context.ts';
 import { awaitsReplica } from '../replication/desired/primary.ts';
+import { type Errant, errantApart } from '../replication/errant.ts';
 import { isRollingBack } from './crash.ts';
 import { type Returned, returnedOf, successionOfData, successionOfSource } from './returned.ts';
 import { standInOf } from './stand-in.ts';
@@ -38,6 +39,17 @@ export const savedFile = ({ input, facts, present }: RoleContext): string | unde
   const isCurrent =
     server === present.marker.server && present.role.gtid.contains(executed, present.server.executed);
   return isCurrent ? file : undefined;
+};
+
+/** What that file has. A rollback may have left the server with fewer errant transactions than were saved. */
+export const savedErrant = (
+  { input, facts, dialect }: RoleContext,
+  { primaryHas }: Returned,
+): readonly Errant[] | undefined => {
+  const { executed } = savedNote(input.service).read(facts.state);
+  return executed === undefined || primaryHas === undefined
+    ? undefined
+    : errantApart(dialect, executed, primaryHas);
 };
 
 /** This server's errant transactions were saved, so it was seen to have no replication source. */

@@ -7,7 +7,7 @@ import { selectErrant } from '../gtid/select.ts';
 import { savedNote } from '../notes.ts';
 import type { RoleContext } from '../replication/desired/context.ts';
 import { findingNote, findingWants, sourceOf } from './finding.ts';
-import { savedFile, saveFailure } from './repair.ts';
+import { savedErrant, savedFile, saveFailure } from './repair.ts';
 import { type Returned, returnedOf, wasPrimary } from './returned.ts';
 import { savedPath, saveEffect, saveWant } from './unacknowledged.ts';
 
@@ -49,12 +49,12 @@ export const repairWant = (context: RoleContext, refusal: RefuseWant): Want => {
   const { errant, held } = returned;
   if (errant === undefined)
     return waitFor('barrier', 'the primary is writable', ['its agent'], 'this server may repair itself');
-  const names = errant.map(({ name }) => name).join(', ');
+  const file = savedFile(context);
+  const names = ((file && savedErrant(context, returned)) || errant).map(({ name }) => name).join(', ');
   const origin = wasPrimary(context, returned)
     ? `its epoch ${held.epoch} as the primary`
     : `the primary of epoch ${held.epoch}`;
   const what = `no replica has acknowledged ${names}, from ${origin}`;
-  const file = savedFile(context);
   if (file === undefined) {
     const failure = saveFailure(context, returned);
     return failure === undefined
@@ -68,7 +68,7 @@ export const repairWant = (context: RoleContext, refusal: RefuseWant): Want => {
     return wait('the server is rebuilt automatically', `${what}; they are saved in ${file}${why}`);
   return {
     ...refusal,
-    because: `${refusal.because}; they are saved in ${file}, but it cannot rebuild itself${why}`,
+    because: `${refusal.because}; they are among those saved in ${file}, but it cannot rebuild itself${why}`,
     remedy: reasons.map(({ remedy }) => remedy).join('; '),
   };
 };

@@ -53,6 +53,12 @@ describe('the old primary of a lossless epoch', () => {
     expect(view(facts, { ...oldPrimary(), server: unknown('stopped') }).decision.kind).toBe('plan');
   });
 
+  it('counts what the file has, also when a rollback has removed some of them from the server', () => {
+    expect(role(returning({ state }), oldPrimary({ executed: '0-2-11' }))).toMatchObject({
+      because: expect.stringMatching(/0-2-10 to 0-2-12 \(3 transactions\).*; they are saved in/),
+    });
+  });
+
   it('is not rebuilt while the cluster is paused', () => {
     const pause = { number: 1, by: 'anna', reason: 'disks', instance: 'i-3', at: '2026-01-01T00:00:00Z' };
     const record = failedOver({ pauses: [{ ...pause, until: '2026-01-01T01:00:00Z' }] });
