@@ -34,6 +34,7 @@ export interface LoopParts
   /** Learns who the host is, and binds its services. */
   readonly assemble?: (signal: AbortSignal) => Promise<unknown>;
   readonly answerProbe?: (signal: AbortSignal) => Promise<void>;
+  readonly holdAnswers?: (signal: AbortSignal) => Promise<void>;
   readonly ticks: (signal: AbortSignal) => undefined;
   readonly upgrade: Upgrade;
   readonly alerts: Alerts;
@@ -75,6 +76,7 @@ export const runLoops = async (
       'checks of the lease': leaseChecks,
       'renewals of the lease': renewals,
       'a server that becomes writable': writableWatch,
+      'held answers': (until) => parts.holdAnswers?.(until),
     },
     afterCycles.signal,
   );

@@ -68,7 +68,7 @@ export interface OwnFactsSource {
 
 export interface DaemonDeps
   extends Parts<'clock' | 'log' | 'state'>,
-    Pick<LoopParts, 'assemble' | 'answerProbe'>,
+    Pick<LoopParts, 'assemble' | 'answerProbe' | 'holdAnswers'>,
     Pick<ConfigurationWatchDeps, 'stored'>,
     Pick<CloudWatchSenderDeps, 'putMetrics'>,
     Pick<RootReplacementDeps, 'savedState'>,

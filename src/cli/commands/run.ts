@@ -8,6 +8,7 @@ import { answerProbe } from '../../daemon/http/repository-endpoint.ts';
 import type { RoleWriting } from '../../daemon/operations/cluster-pause.ts';
 import { runDaemon } from '../../daemon/run.ts';
 import { delayEarlyExit } from '../../daemon/systemd/early-exit.ts';
+import { heldAnswersOf } from '../../daemon/wiring/answers.ts';
 import type { Assembly } from '../../daemon/wiring/assembly.ts';
 import { guardOf } from '../../daemon/wiring/guard.ts';
 import { openAgent, peerKeyOf } from '../../daemon/wiring/open.ts';
@@ -96,6 +97,7 @@ const act = async (ctx: CommandContext, log: Log): Promise<void> => {
       missingCloser: fenceUnitCheck(adapters.units, adapters.clock, ctx.env),
       peers: (config) => createPeers(config, adapters),
       guard: guardOf(opened, log, { runtime: ctx.paths.runtime, environment: ctx.env }),
+      holdAnswers: (signal) => heldAnswersOf(opened, log).run(signal),
       activity: linuxDiskActivity(),
       journal,
       repairs,

@@ -160,6 +160,7 @@ const bindOperations = <Options, Observed>(
     watches: bind(primary?.watches),
     readings: bind(primary?.readings),
     flowControl: bind(primary?.flowControl),
+    commitWaits: bind(primary?.commitWaits),
     drillSettings: (facts: Facts): DrillSettings => ({
       ...bind(primary?.drillSettings)(facts),
       ...bind(arbiter?.drillSettings)(facts),

@@ -12,6 +12,7 @@ import type { ArbiterView, Unblocked, UnblockRequest } from '../../model/arbiter
 import type { BackupSettings } from '../../model/backup.ts';
 import type { CallContext } from '../../model/call.ts';
 import type { Clone } from '../../model/clone.ts';
+import type { CommitWaits } from '../../model/commit-waits.ts';
 import type { AgentConfig } from '../../model/config.ts';
 import type { DnsName } from '../../model/dns.ts';
 import type { DrillSettings } from '../../model/drill.ts';
@@ -27,6 +28,7 @@ import type { Reading } from '../../model/reading.ts';
 import type { RebuildView } from '../../model/rebuild.ts';
 import type { Published } from '../../model/report.ts';
 import type { Repository } from '../../model/repository.ts';
+import type { ClaimEntry } from '../../model/roles.ts';
 import type { DataPlaces } from '../../model/root-replacement.ts';
 import type { SampleHost } from '../../model/sample-host.ts';
 import type { SecretBundle, Text } from '../../model/secret.ts';
@@ -152,6 +154,8 @@ export interface PrimaryOperations<Options, Observed> {
   readonly serverDisk: PureOperation<Options, Observed, ServerDisk>;
   /** Says how to ask the server for its backlog, and how to delay its commits. */
   readonly flowControl: PureOperation<Options, Observed, FlowControl>;
+  /** Says how to ask the holder of that epoch for the commits that wait. Undefined if no client can end their wait. */
+  readonly commitWaits?: PureOperation<Options, Observed, CommitWaits | undefined, [claim: ClaimEntry]>;
   /** Says what to ask the server between the cycles. Another answer starts one. */
   readonly watches?: PureOperation<Options, Observed, readonly ServerWatch[]>;
   /** Returns readings that must outlive the boot. They are saved before the plan is made, so no plan lists them as a change. */

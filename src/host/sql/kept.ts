@@ -1,7 +1,7 @@
 /** Keeps a connection for readings that follow each other. A login costs more than the questions, and most on PostgreSQL. */
 
-/** From the login, ms. So a server that takes no new connection is still noticed within seconds. */
-const lifeMs = 2_000;
+/** How long a connection stays open without use, ms. */
+const idleMs = 2_000;
 
 interface Kept<C> {
   readonly connection: C;
@@ -17,6 +17,12 @@ export interface Connector<C> {
 
 export class KeptConnections<C> {
   readonly #idle = new Map<string, Kept<C> & { readonly timer: NodeJS.Timeout }>();
+  readonly #lifeMs: number;
+
+  /** `lifeMs` counts from the login. By default, a server that takes no new connection is still noticed within seconds. */
+  constructor(lifeMs = idleMs) {
+    this.#lifeMs = lifeMs;
+  }
 
   /** `read` must change nothing: if it fails on a kept connection, it is repeated on a new one. A failure or an abort closes the connection. */
   async use<T>(
@@ -28,7 +34,10 @@ export class KeptConnections<C> {
     const idle = this.#idle.get(name);
     this.#idle.delete(name);
     clearTimeout(idle?.timer);
-    const kept = idle ?? { until: performance.now() + lifeMs, connection: await connector.open(signal) };
+    const kept = idle ?? {
+      until: performance.now() + this.#lifeMs,
+      connection: await connector.open(signal),
+    };
     const close = (): void => connector.close(kept.connection);
     signal.addEventListener('abort', close, { once: true });
     try {
@@ -47,7 +56,7 @@ export class KeptConnections<C> {
   }
 
   #keep(name: string, kept: Kept<C>, close: () => void): void {
-    const leftMs = kept.until - performance.now();
+    const leftMs = Math.min(idleMs, kept.until - performance.now());
     if (leftMs <= 0 || this.#idle.has(name)) {
       close();
       return;

@@ -73,7 +73,7 @@ const afterCancellable = ({ old, handover, returned, fate }: Change): LossVerdic
       because: `${proof}, and no client had killed or cancelled a commit on ${old}`,
     };
   if (cancelled) {
-    const because = `clients had killed or cancelled commits that waited on ${old}, which reports success for those`;
+    const because = `clients had killed or cancelled commits that waited on ${old}, and saw one succeed if no agent held its answer back in time`;
     return { kind: 'may-be-lost', because, transactions };
   }
   const because = `${proof}, and ${old} died without a record of whether a client did that to the rest`;

@@ -1,4 +1,4 @@
-/** A client kills or cancels a commit that waits for a replica: a check warns, and a failover's verdict names the loss. */
+/** A client on the server's own socket, where no answer is held, cancels a commit that waits: a check warns, and a failover's verdict names the loss. */
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import type { Host } from '../../../lab/bed/index.ts';
 import {

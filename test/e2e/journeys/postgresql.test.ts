@@ -1,6 +1,8 @@
 /** The life of a PostgreSQL cluster, under one ledger. */
 import { expect } from 'vitest';
 import type { Host } from '../../../lab/bed/index.ts';
+import { startImpatient } from '../../../lab/client/impatient.ts';
+import { numbersOn } from '../../../lab/client/ledger.ts';
 import { hurried, idOf, postgresqlYaml } from '../../../lab/cluster/cluster.ts';
 import { updatablePostgresqlImage } from '../../../lab/cluster/images.ts';
 import { untilOutOfSync } from '../../../lab/cluster/in-sync.ts';
@@ -250,14 +252,24 @@ step('a rewind takes the whole cluster back to before a mistake', async () => {
 });
 
 step(
-  "the primary's host is lost for good: a replica succeeds it, and a blank host takes its place",
+  'the primary is cut off from its replicas under impatient writers, and then lost for good: a blank host takes its place',
   async () => {
     const [lost, ...replicas] = await roles();
     const { cluster, newcomer } = life;
     await placeNewcomerBeside(lost);
-    await lost.pullPlug();
+    const impatient = await startImpatient(cluster, lost);
+    await cluster.bed.partition(
+      [lost.name],
+      replicas.map(({ name }) => name),
+    );
     await life.load.untilAcknowledged(Date.now(), replicas);
     const successor = await primaryHostOf(replicas);
+    await impatient.untilEnded();
+    const kept = await numbersOn(successor);
+    expect(impatient.cancelled).not.toEqual([]);
+    expect(impatient.acknowledged.filter((n) => !kept.has(n))).toEqual([]);
+    await lost.pullPlug();
+    await cluster.bed.heal();
     await untilOutOfSync(replicas, lost);
     await cluster.aws.world.terminate(idOf(lost));
     await cluster.aws.world.attach('orders', idOf(newcomer));

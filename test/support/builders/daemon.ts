@@ -32,6 +32,7 @@ export const boundService = (name: string, over: Partial<BoundService> = {}): Bo
   watches: () => undefined,
   readings: () => undefined,
   flowControl: () => undefined,
+  commitWaits: () => undefined,
   check: async () => [],
   cluster: async () => [],
   findCoordinator: () => undefined,

@@ -6,7 +6,7 @@ import type { Verdict } from '../../../model/verdict.ts';
 export const cancelledWarning = (what: string): Pick<Verdict, 'warning'> => ({
   warning: {
     kind: 'limits',
-    because: `${what}; a failover at such a moment loses commits that clients saw succeed`,
+    because: `${what}; the agent holds such an answer back, but not in the first 0.5 s of a wait, and a failover may then lose the commit`,
     remedy: `let timeouts close the connection instead (${docPage('durability')})`,
   },
 });

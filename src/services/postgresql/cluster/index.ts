@@ -18,12 +18,13 @@ import { memberTlsMode } from '../desired-tls.ts';
 import { observe } from '../observe.ts';
 import type { Observed } from '../observed.ts';
 import type { PostgresqlOptions } from '../options.ts';
-import { placesOf } from '../places.ts';
+import { placesOf, socketOf } from '../places.ts';
 import { slotWatches } from '../slots/index.ts';
 import { physicalProblems } from '../standby/link.ts';
 import { publishSource, sourceVerdicts } from '../standby/verdict.ts';
 import { verdicts } from '../verdicts.ts';
 import { cancelsLately } from './cancelled-commits.ts';
+import { commitWaits } from './commit-waits.ts';
 import { memberStages } from './desired.ts';
 import { serverDisk } from './disk.ts';
 import { flowControl } from './flow-control.ts';
@@ -63,6 +64,8 @@ const primary: PrimaryOperations<PostgresqlOptions, Observed> = {
   isWritable,
   serverDisk,
   flowControl,
+  commitWaits: (input, _facts, _observed, { lossless }) =>
+    commitWaits({ socket: socketOf(input), port: input.options.port, acks: lossless?.acks ?? 0 }),
   watches: (input, _, observed) => slotWatches(input, observed),
   guard: {
     serverToGuard: (input, facts, observed, opened) =>

@@ -1,5 +1,6 @@
 /** Fencing and probing a real primary whose commits wait for replicas, as its clients see it. The same for every dialect. */
 
+import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import { fenceServer } from '../../../../src/guard/fence/server.ts';
 import { Prober } from '../../../../src/guard/write-probe.ts';
@@ -47,6 +48,16 @@ const fencingTests = (pair: Pair): void => {
     const { acknowledged } = await waitingCommits(pair.primary, 'app');
     const { by } = await fence(pair);
     expect([await acknowledged(), by]).toEqual([0, 'kill']);
+  });
+
+  it('answers a waiting commit at KILL QUERY only if it is MariaDB', async () => {
+    const { primary } = pair;
+    const { acknowledged } = await waitingCommits(primary, 'app', 5);
+    const committing = `SELECT id AS id FROM information_schema.processlist WHERE info = '${insert}'`;
+    for (const { id } of await primary.run(committing)) await primary.run(`KILL QUERY ${id}`);
+    await Promise.race([acknowledged(), sleep(3_000)]);
+    await primary.process.stop('SIGKILL');
+    expect(await acknowledged()).toBe(primary.dialect === 'mariadb' ? 5 : 0);
   });
 
   it("disconnects no client while commits wait, whichever program runs the lease's fencing steps", async () => {
