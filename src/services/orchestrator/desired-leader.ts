@@ -148,7 +148,7 @@ const discovery = (input: Input, facts: Facts, observed: Observed, caller: Calle
     : discoveryWants({ caller, facts, incarnation, view: view.value });
 };
 
-/** Uses only readings of this pass, and acts only while the primary is writable and no failover or restart is under way. */
+/** Uses no reading that has failed, and acts only while the primary is writable and no failover or restart is under way. */
 const voters = (input: Input, facts: Facts, observed: Observed, caller: Caller): readonly Want[] => {
   const view = arbiter(input, facts, observed);
   const { members, roles, at, peers, state } = facts;
@@ -234,7 +234,7 @@ export const leaderStages = (
     stage('placement', lead, lead),
     stage('candidates', (caller) => candidates(input, facts, observed, caller)),
     stage('discovery', (caller) => discovery(input, facts, observed, caller)),
-    stage('voters', (caller) => voters(input, facts, observed, caller)),
+    { ...stage('voters', (caller) => voters(input, facts, observed, caller)), movesRoles: true },
     ...(input.config.cluster.readReplicas
       ? [stage('readers', (caller) => readers(input, facts, observed, caller))]
       : []),

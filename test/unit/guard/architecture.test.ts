@@ -123,4 +123,11 @@ describe("only the roles' loop changes a role", () => {
       'services/mysql/source/statements.ts': 'restores super_read_only on a server that is read-only',
     });
   });
+
+  it("by a change of a database's voters", () => {
+    onlyIn(/\bvotersWants\(/, {
+      'services/common/replication/coordinator.ts': inRoleStages,
+      'services/orchestrator/desired-leader.ts': inRoleStages,
+    });
+  });
 });

@@ -15,7 +15,7 @@ import { votersWants } from '../voters-wants.ts';
 
 type Input = ProfileInput<unknown>;
 
-/** Uses only readings of this pass, and acts only on a writable primary that nobody is moving. */
+/** Uses no reading that has failed, and acts only on a writable primary that nobody is moving. */
 const wantsOf = (stage: string, { service, config: { cluster } }: Input, facts: Facts): readonly Want[] => {
   const { members, roles, at, peers, state, published } = facts;
   const self = lastKnown(facts.identity)?.value;
@@ -52,5 +52,7 @@ export const coordinatorStages = (input: Input, facts: Facts): readonly DesiredS
   const { service, config } = input;
   if (config.cluster.expected === 1) return [];
   const name = `${service}/voters`;
-  return [sideStage({ service, name, timeoutMs: 60_000 }, wantsOf(name, input, facts))];
+  return [
+    { ...sideStage({ service, name, timeoutMs: 60_000 }, wantsOf(name, input, facts)), movesRoles: true },
+  ];
 };

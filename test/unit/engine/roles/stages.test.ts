@@ -3,8 +3,10 @@ import { describe, expect, it } from 'vitest';
 import { isRoleStage } from '../../../../src/engine/roles/stages.ts';
 import type { CutoverOrder } from '../../../../src/model/cutover-order.ts';
 import type { Facts } from '../../../../src/model/facts.ts';
+import { coordinatorStages } from '../../../../src/services/common/replication/coordinator.ts';
 import { mysqlProfile } from '../../../../src/services/mysql/index.ts';
 import type { ServerState } from '../../../../src/services/mysql/observed.ts';
+import { leaderStage } from '../../../support/builders/leader.ts';
 import * as by from '../../../support/builders/mysql.ts';
 import { inputOf, living, replicating, stateWith, told } from '../../../support/builders/mysql-stages.ts';
 
@@ -56,4 +58,9 @@ describe('the primary of a standby', () => {
       "wait until the order has this server's position",
     ]);
   });
+});
+
+it("the voters change in the roles' loop, with and without Orchestrator", () => {
+  const stages = [leaderStage('voters'), ...coordinatorStages(inputOf(), living('i-1'))];
+  expect(stages.filter(isRoleStage).map(({ name }) => name)).toEqual(['orchestrator/voters', 'mysql/voters']);
 });
