@@ -2,6 +2,7 @@
 
 import { isFields } from '../../../lib/json.ts';
 import type { Connection } from '../../../model/connection.ts';
+import type { CutoverOrder } from '../../../model/cutover-order.ts';
 import type { Reading } from '../../../model/reading.ts';
 import type { MaterialProblem, TlsMaterial } from '../../../tls/sources.ts';
 import type { Parsed } from '../../common/marker-file.ts';
@@ -184,14 +185,6 @@ export interface Survey {
 export interface Outside extends Survey {
   /** The furthest position at which the source was seen, and when it last answered, Unix ms. */
   readonly contact?: { readonly at: number; readonly end: bigint } | undefined;
-}
-
-export interface CutoverOrder {
-  readonly v: 1;
-  readonly epoch: number;
-  readonly standby: boolean;
-  /** Unix ms. A command that was killed leaves no order for later. */
-  readonly until: number;
 }
 
 export interface MemberSeen {
