@@ -65,6 +65,8 @@ export interface HealthSummary {
   /** Nothing would fence the server if its agent died, so the server gets no lease. */
   readonly unfenced?: true;
   readonly lease?: 'held' | 'lost';
+  /** Why its kernel could not end a lease. */
+  readonly gateFault?: string;
   /** The instances whose agents do not answer this one. */
   readonly misses?: readonly string[];
   /** The target instance of a switchover that was requested on this host. */

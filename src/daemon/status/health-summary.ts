@@ -75,6 +75,7 @@ export const aboutOf = ({ hostname, board, now, lease, switchesTo, oldImage }: A
     ...(lease === undefined || lease.kind === 'none'
       ? {}
       : { lease: lease.kind === 'held' ? 'held' : 'lost' }),
+    ...(lease?.gateFault === undefined ? {} : { gateFault: lease.gateFault }),
     ...(switchesTo === undefined ? {} : { switchesTo }),
     ...(oldImage === undefined ? {} : { oldImage }),
   };

@@ -57,6 +57,7 @@ const shown: { readonly [K in 'about' | 'reasons' | 'serving']: Check } = {
     checkedMs: maybeCount,
     image: absentOr(having({ builtAt: isTime, old: isBoolean })),
     lease: oneOf(undefined, 'held', 'lost'),
+    gateFault: maybeText,
     checks: listOf(having({ ...ofCheck, level: isText, parts: maybeTexts })),
     ended: maybeTexts,
     misses: maybeTexts,

@@ -15,6 +15,7 @@ import { type Cause, type Finding, withCauses } from './causes.ts';
 import { withClone } from './clone.ts';
 import { evaluateConfiguration } from './configuration.ts';
 import { forecastsOn } from './forecasts.ts';
+import { gateRemarks } from './gate.ts';
 import { imageOf, oldImageRemarks } from './images.ts';
 import {
   type ClusterEvaluation,
@@ -303,6 +304,7 @@ const evaluate = (input: OverviewInput, hosts: readonly Host[]): Overview => {
     ...kept,
     ...noBackupsRemarks(input),
     ...oldImageRemarks(input, hosts),
+    ...gateRemarks(hosts),
   ];
   const warnings = [
     ...zoneWarnings(evaluation.zoneRisks),

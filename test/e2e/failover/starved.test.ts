@@ -16,8 +16,9 @@ import { overviewOf, untilConverged } from '../../../lab/cluster/look.ts';
 import { unitOf } from '../../../lab/cluster/server.ts';
 import { cluster, shareCluster } from '../../../lab/cluster/shared.ts';
 import { primaryHostOf } from '../../../lab/cluster/standing.ts';
-import { defaultTerms } from '../../../src/model/lease.ts';
+import { defaultTerms, enforcement } from '../../../src/model/lease.ts';
 import { delayStart, expectNoGap, shownOf } from '../../support/failover/restart.ts';
+import { untilKept } from '../../support/failover/stalled-init.ts';
 import { rolesOf } from '../../support/postgresql/cluster.ts';
 
 /** systemd-nspawn mounts legacy controllers read-only. These show only the host's own groups. */
@@ -45,12 +46,13 @@ const keepBusy = async (host: Host, count: number): Promise<() => Promise<void>>
   };
 };
 
-const untilKept = (host: Host): Promise<unknown> =>
-  expect.poll(async () => (await host.exec(['pgrep', '-f', 'keeper.mjs'])).code, { timeout: 30_000 }).toBe(0);
+/** An agent without the gate claims the long terms. */
+const withoutGate = (host: Host): Promise<void> =>
+  host.writeFile('/etc/systemd/system/hostkeel.service.d/less.conf', '[Service]\nCapabilityBoundingSet=~CAP_NET_ADMIN\n');
 
 /**
- * Sends the signal $1 to the agent, and to the keeper unless $2 is set, just before their lease ends. That leaves systemd the least time. Prints
- * how many ms after that end the server was killed or fenced in order.
+ * Sends the signal $1 to the agent, and to the keeper unless $2 is set, just before their server is to be fenced. That leaves systemd the least time. Prints
+ * how many ms after that instant the server was killed or fenced in order.
  */
 const untilFenced = `exec {never}<> <(:)
 source <(sed '$d' /usr/lib/hostkeel/agent)
@@ -74,13 +76,14 @@ while read -r -d '' lease </run/hostkeel/lease; [[ $lease == *pid=$pid[!0-9]* ]]
 echo $(((\${EPOCHREALTIME/./} - from) / 1000))`;
 
 // Debian 12's systemd can use the processor's controller on any machine. A later one needs cgroup v2.
-describe.each(['mariadb', 'postgresql'] as const)('%s', (server) => {
+describe.each([['mariadb', 'long'], ['postgresql', 'short']] as const)('%s under the %s terms', (server, terms) => {
   shareCluster(async () => {
     const options =
       server === 'postgresql'
         ? { yaml: hurried(postgresqlYaml), image: await updatablePostgresqlImage() }
         : { yaml: hurried(withoutOrchestrator(agentYaml)) };
     const laid = await layCluster({ name: 'starved', server, cpuGroup: true, ...options });
+    if (terms === 'long') await Promise.all(laid.hosts.map(withoutGate));
     await laid.bed.bootAll();
     return laid;
   });
@@ -181,7 +184,8 @@ describe.each(['mariadb', 'postgresql'] as const)('%s', (server) => {
       await cluster.bed.heal();
       await untilConverged(cluster.hosts, 240_000);
       expect(faultsOf(await load.stop(cluster.hosts))).toEqual([]);
-      expect(lateMs).toBeLessThanOrEqual(defaultTerms.noticeMs + defaultTerms.closeMs);
+      const longerGraceMs = terms === 'short' ? enforcement.lapsing.graceMs - enforcement.graceMs : 0;
+      expect(lateMs).toBeLessThanOrEqual(defaultTerms.noticeMs + defaultTerms.closeMs + longerGraceMs);
     },
     400_000,
   );
