@@ -107,7 +107,7 @@ describe('a cluster whose root volumes are replaced', { timeout: 120_000 * times
     ['the saved state does not follow the agent', 'root is replaced', { renewsSavedState: false }],
   ] as const)('lets no replaced primary write again, unless %s', (_, kind, broken) => {
     expect(forgetsAnEpoch(commitRules, kind)).toEqual({ primary: undefined, violations: '' });
-    expect(forgetsAnEpoch({ ...commitRules, ...broken }, kind).violations).toContain('i-1 and i-2 are open');
+    expect(forgetsAnEpoch({ ...commitRules, ...broken }, kind).primary).toBe('i-1');
   });
 
   /** Host 2 is let back into the set while host 1 hears nothing. It alone acknowledges, and then loses its state with the primary. */
