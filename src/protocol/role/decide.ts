@@ -29,8 +29,8 @@ import {
 import { executedWhileWritable, peerOf } from '../terms/voters.ts';
 import { decideActivation, decidePrimary, decideWithoutStore } from './activate.ts';
 import { refuseWithoutGtids } from './adopted.ts';
-import { mustFence } from './fence.ts';
 import { decideFirstEpoch } from './first-epoch.ts';
+import { type RoleState, type Standing, stateOf } from './state.ts';
 
 const decideReplica = (input: RoleInput, top: ClaimEntry): RoleDecision => {
   const { holder, epoch } = top;
@@ -67,8 +67,12 @@ const decideReplica = (input: RoleInput, top: ClaimEntry): RoleDecision => {
 const withoutVote = (
   input: RoleInput,
   record: RoleRecord,
-  { until, for: whom, because, joins }: Extract<VotersDecision, { kind: 'wait' }>,
+  voters: Exclude<VotersDecision, { kind: 'agreed' }>,
 ): RoleDecision => {
+  if (voters.kind === 'refuse') return voters;
+  if (voters.kind === 'claim')
+    return { kind: 'create', entry: { key: voters.key, value: voters.value }, because: voters.because };
+  const { until, for: whom, because, joins } = voters;
   const top = highestClaim(record);
   const isOpen = top !== undefined && activationOf(record, top.epoch) !== undefined;
   return joins === undefined || !isOpen || sameHolder(top.holder, input.self)
@@ -108,41 +112,23 @@ const isStep = (
 ): decision is Exclude<RoleDecision, WaitDecision | RefuseDecision> =>
   decision !== undefined && decision.kind !== 'wait' && decision.kind !== 'refuse';
 
-const fromRecord = (input: RoleInput, record: RoleRecord): RoleDecision => {
-  const { voters } = input;
-  const first = decideAcknowledgement(input);
-  if (first !== undefined) return first;
-  if (voters.kind === 'wait') return withoutVote(input, record, voters);
-  if (voters.kind === 'refuse') return voters;
-  if (voters.kind === 'claim') {
-    const { key, value, because } = voters;
-    return { kind: 'create', entry: { key, value }, because };
-  }
-  const { entry } = voters;
-  const top = highestClaim(record);
-  const opened = lastActivated(record);
-  if (opened === undefined || top === undefined) return decideFirstEpoch(input, entry, top);
-  const isOpen = opened.epoch === top.epoch;
-  if (sameHolder(top.holder, input.self)) {
-    if (isOpen) return decidePrimary(input, record, entry, top);
-    return decideOrdered({ input, record, entry, top }) ?? decideActivation(input, record, entry, top);
-  }
+/** What a replica does about a primary that is lost or moves: it claims, elects or drains. A step comes before any wait. */
+const inSuccession = (input: RoleInput, ...[record, entry, top]: Standing): RoleDecision | undefined => {
   const claim = decideClaim(input, record, entry, top);
   if (isStep(claim)) return claim;
   const election = decideElection(input, record, entry, top);
   if (isStep(election)) return election;
   if (claim?.kind === 'refuse') return claim;
   const leaving = whileMoving(input, record);
-  if (isStep(leaving)) return leaving;
-  const waiting = claim ?? election ?? leaving;
-  if (waiting !== undefined) return waiting;
-  if (isOpen) return decideReplica(input, top);
-  return wait(
+  return isStep(leaving) ? leaving : (claim ?? election ?? leaving);
+};
+
+const untilActive = (...[record, , top]: Standing): WaitDecision =>
+  wait(
     `opened/${top.epoch}`,
     [top.holder.instance],
-    `epoch ${top.epoch} succeeds ${opened.epoch} and is not active yet`,
+    `epoch ${top.epoch} succeeds ${lastActivated(record)?.epoch} and is not active yet`,
   );
-};
 
 /**
  * Without the role store, the active epoch of the last reading goes on: its holder is reactivated, and the others follow it while it
@@ -163,24 +149,48 @@ const withoutStore = (input: RoleInput, because: string): RoleDecision => {
   return decision.kind === 'follow' ? decision : silent;
 };
 
+const decideIn = (input: RoleInput, state: RoleState): RoleDecision => {
+  switch (state.name) {
+    case 'fencing':
+      return { kind: 'close', because: state.because };
+    case 'no store':
+      return withoutStore(input, state.because);
+    case 'no vote':
+      return withoutVote(input, state.record, state.voters);
+    case 'forming':
+      return decideFirstEpoch(input, state.entry, state.top);
+    case 'claimed': {
+      const [record, entry, top] = state.standing;
+      return decideOrdered({ input, record, entry, top }) ?? decideActivation(input, record, entry, top);
+    }
+    case 'read-only':
+    case 'serving':
+      return decidePrimary(input, ...state.standing);
+    case 'following':
+      return inSuccession(input, ...state.standing) ?? decideReplica(input, state.standing[2]);
+    case 'between primaries':
+      return inSuccession(input, ...state.standing) ?? untilActive(...state.standing);
+  }
+};
+
+/** What comes before every state but a fence: a former primary's clients go, and the reading is trusted and acknowledged. */
+const firstOfAll = (input: RoleInput): RoleDecision | undefined => {
+  const { local, roles } = input;
+  const last = local.open ? undefined : lastKnown(roles)?.value;
+  const disconnect = last && decideDisconnect(input, last);
+  if (disconnect !== undefined || roles.kind === 'unknown') return disconnect;
+  return doubtOf(input, roles.value) ?? untilVotersAnswer(input, roles.value) ?? decideAcknowledgement(input);
+};
+
 const needsFreshRecord = ({ kind }: RoleDecision): boolean =>
   kind === 'open' || kind === 'create' || kind === 'admit';
 
-const decide = (input: RoleInput): RoleDecision => {
-  const { roles } = input;
-  if (roles.kind === 'unknown') return withoutStore(input, roles.because);
-  const doubt = doubtOf(input, roles.value) ?? untilVotersAnswer(input, roles.value);
-  if (doubt !== undefined) return doubt;
-  const decision = fromRecord(input, roles.value);
-  const ageMs = input.at.mono - roles.at.mono;
+export const decideRole = (input: RoleInput): RoleDecision => {
+  const { roles, at } = input;
+  const state = stateOf(input);
+  const decision = (state.name === 'fencing' ? undefined : firstOfAll(input)) ?? decideIn(input, state);
+  const ageMs = roles.kind === 'known' ? at.mono - roles.at.mono : 0;
   return needsFreshRecord(decision) && ageMs > freshMs
     ? wait('the role store is read again', ['the role store'], `the last reading is ${ageMs} ms old`)
     : decision;
-};
-
-export const decideRole = (input: RoleInput): RoleDecision => {
-  const because = input.local.open ? mustFence(input) : undefined;
-  if (because !== undefined) return { kind: 'close', because };
-  const record = input.local.open ? undefined : lastKnown(input.roles)?.value;
-  return (record && decideDisconnect(input, record)) ?? decide(input);
 };

@@ -15,7 +15,10 @@ const connects = async (from: Host, to: Host, port: number, as = 'root'): Promis
 
 /** Without the agent's lasting tables. */
 const tablesOn = async (host: Host): Promise<string> =>
-  (await host.run(['nft', 'list', 'tables'])).replace(/table \w+ hostkeel_(raft|metadata|lease|answers)\n?/g, '');
+  (await host.run(['nft', 'list', 'tables'])).replace(
+    /table \w+ hostkeel_(raft|metadata|lease|answers)\n?/g,
+    '',
+  );
 
 const untilCut = (host: Host): Promise<void> =>
   until(

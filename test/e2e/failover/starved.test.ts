@@ -48,7 +48,10 @@ const keepBusy = async (host: Host, count: number): Promise<() => Promise<void>>
 
 /** An agent without the gate claims the long terms. */
 const withoutGate = (host: Host): Promise<void> =>
-  host.writeFile('/etc/systemd/system/hostkeel.service.d/less.conf', '[Service]\nCapabilityBoundingSet=~CAP_NET_ADMIN\n');
+  host.writeFile(
+    '/etc/systemd/system/hostkeel.service.d/less.conf',
+    '[Service]\nCapabilityBoundingSet=~CAP_NET_ADMIN\n',
+  );
 
 /**
  * Sends the signal $1 to the agent, and to the keeper unless $2 is set, just before their server is to be fenced. That leaves systemd the least time. Prints
@@ -76,7 +79,10 @@ while read -r -d '' lease </run/hostkeel/lease; [[ $lease == *pid=$pid[!0-9]* ]]
 echo $(((\${EPOCHREALTIME/./} - from) / 1000))`;
 
 // Debian 12's systemd can use the processor's controller on any machine. A later one needs cgroup v2.
-describe.each([['mariadb', 'long'], ['postgresql', 'short']] as const)('%s under the %s terms', (server, terms) => {
+describe.each([
+  ['mariadb', 'long'],
+  ['postgresql', 'short'],
+] as const)('%s under the %s terms', (server, terms) => {
   shareCluster(async () => {
     const options =
       server === 'postgresql'
