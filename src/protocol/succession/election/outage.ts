@@ -83,13 +83,17 @@ const causeOf = ({ input, top, report, isOpened, isOwn, own }: Seen): OutageCaus
   return !report.readOnly || report.held || (!isOpened && report.leased) ? undefined : 'closed';
 };
 
+/** Whether this voter's receiver is connected to the holder. */
+const isSentBy = ({ own, address }: Pick<Seen, 'own' | 'address'>): boolean =>
+  own.streams === true && own.replicatesFrom === address;
+
 const isDue = (
   { input, top, isOwn, address, own, report }: Seen,
   { cause, since, causeSince }: Outage,
   hasVoted: boolean,
 ): boolean => {
   const forMs = input.at.mono - causeSince;
-  const isSent = own.streams && own.replicatesFrom === address;
+  const isSent = isSentBy({ own, address });
   switch (cause) {
     case 'resigned':
       return true;
@@ -133,9 +137,12 @@ const outageOf = (before: Outage | undefined, seen: Seen, cause: OutageCause, la
   const causeSince = last?.cause === cause && !isEmpty ? last.causeSince : began;
   const wasGivenUp = last?.votedAt !== undefined && (last.cause === 'silent' || last.cause === 'hung');
   const hasFailed = cause === 'down' || wasGivenUp || last?.hasFailed === true;
+  // A server that goes on sending is not lost, however long its agent gets no answer, as when systemd stalls.
+  const isSending = cause === 'hung' && isSentBy(seen) && last?.votedAt === undefined;
+  const earliest = isSending ? input.at.mono - patienceMs.hung : Number.NEGATIVE_INFINITY;
   return {
     epoch: top.epoch,
-    since: last?.since ?? began,
+    since: Math.max(last?.since ?? began, earliest),
     cause,
     causeSince,
     ...(hasFailed && { hasFailed }),

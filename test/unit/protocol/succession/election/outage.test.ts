@@ -58,6 +58,16 @@ const votesAt = (
 
 const streaming = { own: { ...replica, streams: true } };
 
+it('does not date a loss from minutes in which the server went on sending', () => {
+  let tracked: Tracked | undefined;
+  for (let mono = 0; mono <= 180_000; mono += 1_000) {
+    const at = { wall: by.now.wall + mono, mono };
+    const look = { at, self: 'i-2', service: 'mysql', roles: known(recordOf(), at), askedAt: mono };
+    tracked = trackElection(tracked, { ...look, ...streaming, peers: [telling({})] });
+  }
+  expect(tracked?.election.outage).toMatchObject({ cause: 'hung', since: 173_000 });
+});
+
 it('nobody votes while commits have yet to become lossless', () => {
   expect(
     votesAt(telling({ down: true }), () => ({ own: { ...replica, awaitsLossless: true } })),
