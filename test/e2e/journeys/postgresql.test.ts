@@ -31,6 +31,7 @@ import {
 import { exportsPostgresql } from '../../support/journey/exporter.ts';
 import { systemctlSparesThePrimary, verifiesEveryRouter } from '../../support/journey/habits.ts';
 import { poolsTheDeclaredUser } from '../../support/journey/pooler.ts';
+import { waitsForTheRestart } from '../../support/journey/postgresql-crash.ts';
 import { rebuildsOverOldData } from '../../support/journey/postgresql-delta.ts';
 import { bringsTableBack } from '../../support/journey/postgresql-table.ts';
 import { showsTheLoad } from '../../support/journey/queries.ts';
@@ -237,6 +238,8 @@ step(
     expect((await life.receiver.fires('failover')).text).toContain(successor.name);
   },
 );
+
+step('a killed primary with little WAL to replay gets the time to restart', waitsForTheRestart);
 
 step('a rewind takes the whole cluster back to before a mistake', async () => {
   const [primary] = await roles();
