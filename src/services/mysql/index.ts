@@ -57,6 +57,7 @@ import { publishCrash } from './rejoin/crash.ts';
 import { publishCopyWait, publishRejoin } from './rejoin/repair.ts';
 import { rollbackStages } from './rejoin/rollback.ts';
 import { savedDirectory } from './rejoin/unacknowledged.ts';
+import { commitWaits } from './replication/commit-waits.ts';
 import { haltOf } from './replication/desired/broken.ts';
 import { errantStages } from './replication/desired/errant.ts';
 import { holdStages } from './replication/desired/hold.ts';
@@ -235,6 +236,7 @@ const serverProfile: Profile<MysqlOptions, Observed> = {
     guard: guarded,
     serverDisk,
     flowControl,
+    commitWaits,
     readings: ariaLogReading,
     decidePromotion: promotion,
     assessRebuild: rebuild,
