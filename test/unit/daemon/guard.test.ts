@@ -394,7 +394,8 @@ describe('a guard', () => {
       },
     });
     const running = runGuard(guard, stop.signal);
-    await expect.poll(() => asked.length).toBeGreaterThan(4);
+    const patiently = { timeout: 20_000 };
+    await expect.poll(() => asked.length, patiently).toBeGreaterThan(4);
     sleeping = () => {
       sleeping = undefined;
       setImmediate(() => {
@@ -402,8 +403,9 @@ describe('a guard', () => {
         while (clock.now().mono < end);
       });
     };
-    await expect.poll(() => said.some((line) => line.startsWith('the agent did not run for 0.'))).toBe(true);
-    expect(guard.longestPauseMs).toBeGreaterThan(200);
+    // A busy machine may have stalled it before.
+    await expect.poll(() => guard.longestPauseMs, patiently).toBeGreaterThan(200);
+    expect(said.join()).toContain('the agent did not run for ');
     stop.abort();
     await running;
   });

@@ -277,7 +277,7 @@ describe('agent failover-hook', () => {
 
   it('lists in its help what each phase may do', async () => {
     const { stdout } = await host.agent(['help', 'failover-hook']);
-    expect(stdout).toMatch(/^ {2}pre +a recovery starts; .* stops it +4 while a veto is declared and /m);
+    expect(stdout).toMatch(/^ {2}pre +a recovery starts; .* stops it +4 in a takeover, or while a veto /m);
     expect(stdout).toContain('--phase detection|pre-graceful|pre|');
     expect((await host.agent(['completion', 'bash'])).stdout).toContain('post-unsuccessful');
   });
