@@ -36,6 +36,11 @@ describe('the successor of a takeover', () => {
     expect(decide({ local }).kind).toBe('close');
   });
 
+  it('is fenced at once in an epoch that rules takeovers out', () => {
+    const writers = [by.writerEntry(1, 'i-1', { noTakeovers: true })];
+    expect(decide({}, { ...one, writers }).kind).toBe('close');
+  });
+
   it('stays writable until its claim is activated', () => {
     const record = {
       ...one,

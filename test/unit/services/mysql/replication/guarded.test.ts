@@ -158,6 +158,14 @@ describe('a server that became writable after the pass observed it', () => {
     });
   });
 
+  it('has only the time of a lease in an epoch that rules takeovers out', () => {
+    const writers = [by.writerEntry(1, 'i-1', { noTakeovers: true })];
+    const roles = known(by.record({ writers, opened: [by.openedEntry(1)] }), now);
+    expect(guarded.serverToGuard(inputOf(), living('i-2', { roles }), of2, now.mono)).toMatchObject({
+      until: now.mono + 3_000,
+    });
+  });
+
   it('is not assumed read-only where its start is not known', () => {
     const unit = known(by.unit({ invocation: '' }), now);
     expect(guarded.serverToGuard(inputOf(), living('i-2'), { ...of2, unit })).toBeUndefined();
