@@ -39,9 +39,10 @@ it('is vetoed with the command to use, and no commit fails', async () => {
 it('makes no server writable without the hook, and the loss of the primary right after it is survived', async () => {
   const loss = await losses.begin();
   const { cluster, before, others, load } = loss;
-  const [to] = twoOf(loss);
   const leader = await leaderAmong(cluster.hosts);
-  // Its agent would put the hook back.
+  const [one, other] = twoOf(loss);
+  const to = one === leader ? other : one;
+  // Its agent would put the hook back. A paused host is no target.
   await operate(leader, 'pause --for 2m --reason hook');
   await leader.run([
     'sed',
