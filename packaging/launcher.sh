@@ -59,8 +59,9 @@ failover_hook() {
 # that src/protocol/arbiter/hold.ts explains. The first line that names this recovery counts.
 hold_recovery() {
   local file=${HOSTKEEL_HOLD_FILE:-/run/hostkeel/hold} subject word found now until never
-  local unnamed=go kind=failover
-  [[ $ORC_COMMAND != graceful* ]] || kind=takeover
+  local unnamed=go
+  # The hook has vetoed a takeover already, unless it has failed.
+  [[ $ORC_COMMAND != *takeover* ]] || return 4
   boot_ms
   until=$((now + 10000))
   exec {never}<> <(:)
@@ -73,23 +74,16 @@ hold_recovery() {
     # The line goes away when another primary is writable. Orchestrator must not move its replicas then.
     unnamed=abort
     boot_ms
-    case $kind/$found in
-      */abort) echo "agent failover-hook: recovery $ORC_RECOVERY_UID is settled without Orchestrator" && return 4 ;;
-      failover/hold) ;;
-      failover/alive)
+    case $found in
+      abort) echo "agent failover-hook: recovery $ORC_RECOVERY_UID is settled without Orchestrator" && return 4 ;;
+      hold) ;;
+      alive)
         if ((now >= until)); then
           echo "agent failover-hook: $ORC_FAILED_HOST is writable, and keeps its replicas"
           return 4
         fi
         ;;
-      takeover/hold | takeover/firm | takeover/behind | takeover/alive)
-        # Twice the time: an aborted takeover costs the clients more than a slow one.
-        if ((now >= until + 10000)); then
-          echo "agent failover-hook: the successor is not known to have all commits of $ORC_FAILED_HOST, which stays the primary"
-          return 4
-        fi
-        ;;
-      */brief | failover/firm) ((now < until)) || return 0 ;;
+      brief) ((now < until)) || return 0 ;;
       *) return 0 ;;
     esac
     read -r -t 0.02 -u "$never"

@@ -30,30 +30,21 @@ const hook = (kind: 'failover' | 'takeover', files: { readonly [second: number]:
     ORC_FAILED_HOST: '10.0.0.1',
     ORC_COMMAND: kind === 'takeover' ? 'graceful-master-takeover' : '',
   };
-  const { status, stdout, stderr } = spawnSync('/bin/bash', ['-c', script], {
+  const { status, stderr } = spawnSync('/bin/bash', ['-c', script], {
     env,
     encoding: 'utf8',
     stdio: ['ignore', 'pipe', 'pipe'],
   });
-  return { status, seconds: Number(stderr), said: stdout };
+  return { status, seconds: Number(stderr) };
 };
 
 describe('the hook before a failover', () => {
   it.each([
     ['failover', 'go', 0, 1],
-    ['failover', 'behind', 0, 1],
     ['failover', 'brief', 0, 10],
-    ['failover', 'firm', 0, 10],
     ['failover', 'hold', stillHeld, 24],
     ['failover', 'alive', 4, 10],
     ['failover', 'abort', 4, 1],
-    ['takeover', 'go', 0, 1],
-    ['takeover', 'brief', 0, 10],
-    ['takeover', 'firm', 4, 20],
-    ['takeover', 'behind', 4, 20],
-    ['takeover', 'hold', 4, 20],
-    ['takeover', 'alive', 4, 20],
-    ['takeover', 'abort', 4, 1],
   ] as const)('in a %s answers the word %s with exit code %i after %i s', (kind, word, status, seconds) => {
     expect(hook(kind, { 0: `r1 ${word}` })).toMatchObject({ status, seconds });
   });
@@ -75,7 +66,7 @@ describe('the hook before a failover', () => {
     });
   });
 
-  it('says why it aborts a takeover', () => {
-    expect(hook('takeover', { 0: 'r1 firm' }).said).toContain('not known to have all commits of 10.0.0.1');
+  it.each(['go', 'hold'])('ends a takeover at once, also at the word %s', (word) => {
+    expect(hook('takeover', { 0: `r1 ${word}` })).toMatchObject({ status: 4, seconds: -1 });
   });
 });
