@@ -14,10 +14,11 @@ const exposureOf = (unit: string): number => {
   return Number.parseFloat(score ?? '');
 };
 
+// Of each of our own, 0.2 is CAP_NET_ADMIN, without which the kernel could not end a lease.
 it.each([
-  ['systemd/hostkeel.service', 2.5],
-  ['systemd/hostkeel-close.service', 5],
-  ['systemd/hostkeel.renew.service', 4.2],
+  ['systemd/hostkeel.service', 2.7],
+  ['systemd/hostkeel-close.service', 5.2],
+  ['systemd/hostkeel.renew.service', 4.4],
   ['test/golden/mysql/mysql-unit.golden.service', 3.5],
 ])('%s leaves an exposure of at most %d', (unit, most) => {
   const exposure = exposureOf(unit);
