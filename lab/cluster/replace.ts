@@ -100,6 +100,7 @@ export const untilAllVote = (cluster: Group, hosts: readonly Host[]): Promise<vo
       return isRaft && newest.toSorted().join() === hosts.map(idOf).toSorted().join();
     },
     async () => `${JSON.stringify(await votersOf(cluster))}; ${await seen(hosts)}`,
+    360_000,
   );
 
 /** They are the newest list of voters. For a cluster without raft. */

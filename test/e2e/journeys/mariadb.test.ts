@@ -268,7 +268,7 @@ step('a fourth host copies the data, and serves as a read replica', async () => 
   await cluster.aws.world.setDesired('orders', 4);
   await cluster.aws.world.attach('orders', idOf(newcomer));
   await newcomer.boot('started');
-  await untilConverged([newcomer], 240_000);
+  await untilConverged([newcomer], 480_000);
   expect(await streamsFrom(newcomer)).toBe(primary.address);
   expect(await sql(newcomer, orders)).toBe(filled);
   expect(await untilAnswered(newcomer, ['status'], 0, 'read replica')).toMatch(

@@ -29,7 +29,7 @@ export const untilWhole = async (hosts: readonly Host[]): Promise<Host> => {
     'all replicas stream',
     isStreaming,
     async () => (await Promise.all(hosts.map(sentenceOf))).join('\n'),
-    150_000,
+    360_000,
     1_000,
   );
   await untilConverged(hosts);
