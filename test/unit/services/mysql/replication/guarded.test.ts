@@ -4,6 +4,7 @@ import type { Facts } from '../../../../../src/model/facts.ts';
 import type { LeaseView } from '../../../../../src/model/lease.ts';
 import { defaultTerms } from '../../../../../src/model/lease.ts';
 import { known, unknown } from '../../../../../src/model/reading.ts';
+import { holderTerms } from '../../../../../src/protocol/lease/terms.ts';
 import type { Observed } from '../../../../../src/services/mysql/observed.ts';
 import { guarded } from '../../../../../src/services/mysql/replication/guarded.ts';
 import * as by from '../../../../support/builders/mysql.ts';
@@ -44,6 +45,23 @@ describe('a guarded server', () => {
     });
     const closing = [expect.arrayContaining(['SET GLOBAL read_only = 1']), expect.anything()];
     expect(look(stateWith(), seen())).toMatchObject({ closing });
+  });
+
+  it.each([
+    ['the short terms', holderTerms(true, { acks: 1 }), 'open', [true, true]],
+    ['the short terms, after a fence', holderTerms(true, { acks: 1 }), 'closed', [true, undefined]],
+    ['an asynchronous epoch', holderTerms(true), 'open', [undefined, undefined]],
+    ['a claim without the gate', holderTerms(false, { acks: 1 }), 'open', [undefined, undefined]],
+  ])('needs the gate, and may lapse, only as its epoch records: %s', (_, terms, phase, expected) => {
+    const record = by.record({
+      voters: [by.votersEntry(['i-1', 'i-2', 'i-3'])],
+      writers: [by.writerEntry(1, 'i-1', { terms })],
+      opened: [by.openedEntry(1)],
+    });
+    const facts = living('i-1', { state: noted(phase), roles: known(record, by.now) });
+    const view = guarded.serverToGuard(inputOf(), facts, seen());
+    expect(view).toMatchObject({ gate: { ports: [3306] } });
+    expect(typeof view === 'object' && [view.needsGate, view.mayLapse]).toEqual(expected);
   });
 
   it('has a write probe if one is configured', () => {
