@@ -20,6 +20,8 @@ export interface Fault {
   readonly isLoss?: true;
   /** PostgreSQL's sessions outlive their postmaster for a moment, and end their waits for a replica: others can read those commits. */
   readonly showsWaitingCommits?: true;
+  /** Meanwhile no agent holds back the answers of that host's server. */
+  readonly endsWatch?: true;
   /** As a standing trouble, it leaves every server and agent at work. */
   readonly sparesServers?: true;
   /** As a standing trouble, it is what an application does, so status has to foretell a failover. */
@@ -46,7 +48,10 @@ const units = {
 } as const;
 
 const ofProcess = (what: keyof typeof units): readonly Fault[] => {
-  const only = what === 'Orchestrator' ? { needsOrchestrator: true as const } : {};
+  const traits = {
+    ...(what === 'Orchestrator' && { needsOrchestrator: true as const }),
+    ...(what === 'agent' && { endsWatch: true as const }),
+  };
   const kill: Fault['begin'] = (_, host) => signal(host, 'KILL', units[what](host)).then(() => nothing);
   // PostgreSQL's sessions would go on beside a paused postmaster.
   const whom = what === 'server' ? 'all' : 'main';
@@ -55,8 +60,13 @@ const ofProcess = (what: keyof typeof units): readonly Fault[] => {
     return () => signal(host, 'CONT', units[what](host), whom);
   };
   return [
-    { name: `${what} killed`, begin: kill, ...only, ...(what === 'server' && { showsWaitingCommits: true }) },
-    { name: `${what} paused`, begin: pause, ...only },
+    {
+      name: `${what} killed`,
+      begin: kill,
+      ...traits,
+      ...(what === 'server' && { showsWaitingCommits: true }),
+    },
+    { name: `${what} paused`, begin: pause, ...traits },
   ];
 };
 

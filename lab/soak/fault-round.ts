@@ -5,6 +5,8 @@ import type { Overview } from '../../src/model/overview.ts';
 import type { Chance } from '../../test/support/failover/model/chance.ts';
 import type { Host } from '../bed/index.ts';
 import { missingIn } from '../client/books.ts';
+import { startImpatient } from '../client/impatient.ts';
+import { numbersOn } from '../client/ledger.ts';
 import { faultsOf, type Load, type Seen, startLoad } from '../client/load.ts';
 import type { Row } from '../client/row.ts';
 import type { Cluster } from '../cluster/cluster.ts';
@@ -188,6 +190,7 @@ export const playRound = async (
   const { hosts, aws } = cluster;
   // The idle client is to be gone when another server writes. A host that is cut off cannot tell it.
   const load = await startLoad(cluster, { idle: false, watchMs: 150 });
+  const impatient = await startImpatient(cluster, load.writer);
   const { troubles = [], share = 0 } = kinds.standing ?? {};
   const trouble = share > 0 && chance.happens(share) ? pick(chance, troubles) : undefined;
   const troubled =
@@ -230,12 +233,22 @@ export const playRound = async (
   await untilStreaming(hosts);
   // A server that found its disk full tries again after a minute, and a rebuilt one may replay all the logs.
   // The clients stop first: on a busy machine they write faster than a replica applies its backlog.
+  impatient.stop();
   const seen = await load.stop(hosts, repairMs);
   const guarantee = trouble?.breaks === 'outside-acknowledger' ? 'async' : 'lossless';
   const mayVanish =
     driverOf(load.writer).name === 'postgresql' && strikes.some(({ fault }) => fault.showsWaitingCommits);
   const broken = faultsOf(mayVanish ? withoutVanished(seen) : seen, guarantee);
   if (broken.length > 0) throw new Error(broken.join('; '));
+  const kept = await numbersOn(seen.writer);
+  const misled = impatient.acknowledged.filter((n) => !kept.has(n));
+  const wasWatched = !strikes.some(({ fault, host }) => fault.endsWatch && host === load.writer);
+  if (misled.length > 0 && wasWatched && guarantee === 'lossless')
+    throw new Error(
+      `impatient writers were told "committed" for rows that are missing: ${misled.join(', ')}`,
+    );
+  const cancels = impatient.cancelled.length;
+  if (cancels > 0) process.stdout.write(`${cancels} commits cancelled, `);
   if (consumer) {
     await consumer.judge(seen.writer, seen.rows);
     await untilSlotOn(hosts);
@@ -244,9 +257,9 @@ export const playRound = async (
   await untilAnswered(seen.writer, ['status'], 0, 'would be survived.', repairMs);
   if (!byAgents) await untilTopologyIs(cluster, seen.writer);
   const verdict = await verdictAfter(seen.writer, before.epoch);
-  const wrong = verdictFault(verdict, trouble);
+  const wrong = verdictFault(verdict, trouble, cancels > 0);
   if (wrong !== undefined) throw new Error(wrong);
-  const missing = missingIn(seen.books);
+  const missing = missingIn(seen.books) + misled.length;
   if (missing > 0 && verdict?.kind !== 'may-be-lost')
     throw new Error(`${missing} rows are missing under the verdict ${verdict?.kind}`);
   if (verdict !== undefined) process.stdout.write(`${verdict.kind} with ${missing} rows missing, `);

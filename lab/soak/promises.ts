@@ -24,13 +24,17 @@ export const forecastFault = (
   return isRight ? undefined : `with ${trouble.name}, status says: ${sentence}`;
 };
 
-/** The same for the verdict on the round's first change of primary. */
-export const verdictFault = (verdict: LossVerdict | undefined, trouble: Trouble): string | undefined => {
+/** The same for the verdict on the round's first change of primary. `hasCancelled`: a client has cancelled a commit in that round. */
+export const verdictFault = (
+  verdict: LossVerdict | undefined,
+  trouble: Trouble,
+  hasCancelled = false,
+): string | undefined => {
   if (verdict === undefined) return undefined;
   const { kind, because, broken = [], onlyIfCancelled } = verdict;
   const isRight =
     trouble?.breaks === undefined
-      ? kind === 'nothing-lost' || onlyIfCancelled === 'never-seen'
+      ? kind === 'nothing-lost' || onlyIfCancelled !== undefined || (hasCancelled && broken.length === 0)
       : kind !== 'nothing-lost' && broken.some(({ name }) => name === trouble.breaks);
   return isRight ? undefined : `the verdict is ${kind}: ${because}`;
 };

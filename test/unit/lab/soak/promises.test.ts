@@ -23,5 +23,11 @@ it('holds the verdict to it', () => {
   const doubtful = { kind: 'may-be-lost', because: '', broken: [premise] } as const;
   expect([verdictFault(whole, harmless), verdictFault(doubtful, breaking)]).toEqual([undefined, undefined]);
   expect(verdictFault(whole, breaking)).toContain('nothing-lost');
-  expect(verdictFault(doubtful, harmless)).toContain('may-be-lost');
+  expect(verdictFault(doubtful, harmless, true)).toContain('may-be-lost');
+});
+
+it('allows a doubt without a broken premise only after a cancel', () => {
+  const doubtful = { kind: 'may-be-lost', because: '' } as const;
+  expect(verdictFault(doubtful, undefined, true)).toBeUndefined();
+  expect(verdictFault(doubtful, undefined)).toContain('may-be-lost');
 });
