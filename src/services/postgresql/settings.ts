@@ -38,6 +38,8 @@ const presets = ({ options }: Input, host: HostFacts): Values => {
     lc_messages: 'C',
     log_line_prefix: '[%p] %q%u@%d ',
     default_text_search_config: 'pg_catalog.english',
+    // After a crash, the server would otherwise sync each of its files in turn before it replays anything.
+    ...(options.replication && { recovery_init_sync_method: 'syncfs' }),
   };
 };
 

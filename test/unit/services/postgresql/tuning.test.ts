@@ -40,7 +40,10 @@ it.each([
 it("an older cluster, a single server and the operator's settings stay as they are", () => {
   const single = linesOf(inputOf(), hostOf(16)).settings;
   expect(single).not.toHaveProperty('random_page_cost');
-  expect(settingsOf({ defaults: 5 })).toEqual(single);
+  expect(settingsOf({ defaults: 5 })).toEqual({
+    ...single,
+    recovery_init_sync_method: "recovery_init_sync_method = 'syncfs'",
+  });
   expect(settingsOf({ defaults: 6 }, { settings: { Random_Page_Cost: 2 } })['random_page_cost']).toBe(
     "random_page_cost = '2'",
   );
