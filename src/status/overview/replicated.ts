@@ -26,6 +26,7 @@ import { recentLosses } from './recent-losses.ts';
 import { coveredChecks, primaryOf, replicaOf, type Server } from './servers.ts';
 import { followingText, sourceOf, sourceRemarks, standbyOf } from './source.ts';
 import { type Survival, survivalOf, survivalProblems, survivalText } from './survival.ts';
+import { takeoverRemarks } from './takeovers.ts';
 import { upgradeRemarks } from './upgrade-remarks.ts';
 import { voterRisks } from './zones.ts';
 
@@ -301,6 +302,7 @@ export const evaluateReplicated = (
       ...(seen ? remarksOf(seen) : []),
       ...upgradeRemarks(input, service),
       ...changeOverRemarks(input, hosts, service),
+      ...(record && input.facts.arbiter && whole.serves ? takeoverRemarks(record, placed, service) : []),
       ...sourceRemarks(holder, service),
       ...copyToolRemarks(hosts, input.details),
       ...compared.remarks,
