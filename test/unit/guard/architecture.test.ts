@@ -102,8 +102,7 @@ describe("only the roles' loop changes a role", () => {
 
   it('by a fence', () => {
     onlyIn(/\b(fenceWant|disconnectWant|fenceStep)\(|kind: 'server\.close'/, {
-      'services/mysql/backup/desired/rewind.ts':
-        'ends the cluster: a rewind replaces all stages, and stops the server next',
+      'services/mysql/backup/desired/rewind.ts': inRoleStages,
       'services/mysql/replication/desired/fence.ts': 'builds the step',
       'services/mysql/replication/desired/leaving.ts': inRoleStages,
       'services/mysql/replication/desired/primary.ts': inRoleStages,

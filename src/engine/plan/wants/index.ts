@@ -20,12 +20,13 @@ const belowRoot = ({ because }: Step): WantPlan =>
 const outsideRoles = ({ id }: Step): WantPlan =>
   refused({
     exit: 'bug',
-    because: `${id} would make a server writable outside the roles' loop`,
+    because: `${id} would change a server's role outside the roles' loop`,
     remedy: 'report this as a bug, with the log',
   });
 
 const planStep = ({ step, onHost }: DoWant, { stage, current, steps }: PlanContext): WantPlan => {
-  if (step.kind === 'server.activate' && !stage.movesRoles) return outsideRoles(step);
+  const changesRole = step.kind === 'server.activate' || step.kind === 'server.close';
+  if (changesRole && !stage.movesRoles) return outsideRoles(step);
   if (!current.online) return onHost === true ? belowRoot(step) : { steps: [step] };
   return { steps: [...(step.kind === 'unit.start' ? reloadAfter(stage.name, steps) : []), step] };
 };

@@ -23,7 +23,7 @@ import { serverReport } from '../../../protocol/terms/server-report.ts';
 import { ownStage } from '../desired-stage.ts';
 import { refuse, waitFor } from '../wants.ts';
 import { recordStage } from './record-stage.ts';
-import { roleStage } from './role-stages.ts';
+import { closeStage, roleStage } from './role-stages.ts';
 import { command, note } from './steps.ts';
 
 type Input = ProfileInput<unknown>;
@@ -132,21 +132,29 @@ const keepingWants = (
       ];
 };
 
-/** The stages of a rewind, which replace all other stages of the service. Undefined unless a rewind is requested. */
+/**
+ * The stages of a rewind, which replace all other stages of the service. Undefined unless a rewind is requested. `fenceWants`: what the
+ * roles' loop does first, for a server that is still writable.
+ */
 export const stagesOfRewind = (
   input: Input,
   facts: Facts,
   dataIncarnation: string | undefined,
   asideWants: () => readonly Want[] | undefined,
+  fenceWants: () => readonly Want[] = () => [],
 ): readonly DesiredStage[] | undefined => {
   const rewind = rewindIn(lastKnown(facts.roles)?.value);
   if (rewind === undefined) return undefined;
-  const wants =
-    keepingWants(input, facts, rewind, dataIncarnation) ?? asideWants() ?? readyWants(input, facts, rewind);
+  const keeping = keepingWants(input, facts, rewind, dataIncarnation);
+  const wants = keeping ?? asideWants() ?? readyWants(input, facts, rewind);
+  const fence = keeping === undefined ? fenceWants() : [];
   const own = { ...ownStage(input, [], wants), dependsOn: [] };
   // Other services may depend on these.
   const waiting = [waitFor('barrier', 'the cluster has begun again', [input.service], because)];
   return [
+    ...(fence.length === 0
+      ? []
+      : [{ ...own, name: closeStage(input.service), movesRoles: true as const, wants: fence }]),
     own,
     ...[recordStage, roleStage].map((nameOf) => ({ ...own, name: nameOf(input.service), wants: waiting })),
   ];

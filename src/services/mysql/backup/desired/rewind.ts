@@ -11,6 +11,7 @@ import {
   primaryStopWants,
   stagesOfRewind,
 } from '../../../common/replication/rewind.ts';
+import { closeStage } from '../../../common/replication/role-stages.ts';
 import { stopUnit } from '../../../common/wants.ts';
 import { recipientUnit } from '../../datadir/copies.ts';
 import { allAsideWants } from '../../datadir/desired/aside.ts';
@@ -20,16 +21,18 @@ import type { Input } from '../../options.ts';
 import { roleContextOf } from '../../replication/desired/context.ts';
 import { fenceWant } from '../../replication/desired/fence.ts';
 
+const fenceWants = (input: Input, facts: Facts, observed: Observed): readonly Want[] => {
+  if (observed.server.kind === 'unknown' || observed.server.value.readOnly) return [];
+  const turn = roleContextOf(input, facts, observed);
+  return typeof turn === 'string' ? [] : [fenceWant({ ...turn, stage: closeStage(input.service) }, because)];
+};
+
 /** The replicas acknowledge the primary's last commits, so they stop after it is read-only. */
 const lastCommitsWants = (input: Input, facts: Facts, observed: Observed): readonly Want[] => {
   const { service } = input;
   if (observed.server.kind === 'unknown') return [];
-  const turn = roleContextOf(input, facts, observed);
-  if (!observed.server.value.readOnly && typeof turn !== 'string')
-    return [
-      fenceWant({ ...turn, stage: service }, because),
-      waitFor('local', 'the server is read-only', [service], because),
-    ];
+  if (fenceWants(input, facts, observed).length > 0)
+    return [waitFor('local', 'the server is read-only', [closeStage(service)], because)];
   return primaryStopWants(input, facts) ?? [lastArchive(service)];
 };
 
@@ -49,4 +52,10 @@ export const rewindStages = (
   facts: Facts,
   observed: Observed,
 ): readonly DesiredStage[] | undefined =>
-  stagesOfRewind(input, facts, markerOf(observed)?.incarnation, () => asideWants(input, facts, observed));
+  stagesOfRewind(
+    input,
+    facts,
+    markerOf(observed)?.incarnation,
+    () => asideWants(input, facts, observed),
+    () => fenceWants(input, facts, observed),
+  );

@@ -61,3 +61,11 @@ it.each([
   expect(JSON.stringify(stage?.wants)).toMatch(wanted);
   expect(JSON.stringify(stage?.wants)).not.toMatch(unwanted);
 });
+
+it("has the roles' loop fence a primary", () => {
+  const observed = by.observed('i-1', { server: by.server('i-1', { readOnly: false }) });
+  const stages = rewindStages(input('latest'), by.facts('i-1', { roles }), observed) ?? [];
+  const [close, own] = stages;
+  expect(close).toMatchObject({ movesRoles: true, wants: [{ step: { kind: 'server.close' } }] });
+  expect(JSON.stringify(own)).not.toContain('server.close');
+});
