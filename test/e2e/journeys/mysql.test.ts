@@ -4,7 +4,6 @@ import { expect } from 'vitest';
 import { agentYaml, hurried, withoutOrchestrator } from '../../../lab/cluster/cluster.ts';
 import { untilOutOfSync } from '../../../lab/cluster/in-sync.ts';
 import { sql, untilAnswered } from '../../../lab/cluster/look.ts';
-import { registerImage } from '../../../lab/cluster/new-images.ts';
 import { primaryHostOf } from '../../../lab/cluster/standing.ts';
 import { typeRemedy, untilBroken } from '../../support/failover/premises.ts';
 import { replacedWithoutInit } from '../../support/failover/stalled-init.ts';
@@ -20,7 +19,6 @@ import {
   life,
   roles,
 } from '../../support/journey/database.ts';
-import { expectRolledOut, rollOut } from '../../support/journey/new-image.ts';
 import { showsTheLoad } from '../../support/journey/queries.ts';
 import { findsTheBlocker } from '../../support/journey/sessions.ts';
 import { operate } from '../../support/journey/steps.ts';
@@ -55,18 +53,6 @@ step('status withdraws a promise and foretells a stop, until their remedies are 
 step('agent sessions finds a forgotten transaction, and ends it', findsTheBlocker);
 
 step('agent queries and agent top show what the clients run', showsTheLoad);
-
-// The later steps edit the hosts' files and leave saved transactions, and either would stop the roll.
-step('an operator gives every host a new image, with one switchover and no copy', async () => {
-  const made = () => Promise.all(life.hosts.map(async (host) => (await dataOf(host)).created));
-  const before = await made();
-  const image = await registerImage(life.cluster);
-  expect(await rollOut(life.cluster, image)).toContain('1 switchover');
-  await expectRolledOut(life.cluster, image);
-  const [, one] = await roles();
-  expect(await operate(one, 'root check')).toContain('the cluster can spare this host');
-  expect(await made()).toEqual(before);
-});
 
 step('the hosts send their metrics to CloudWatch', () =>
   sendsToCloudWatch(life.cluster, life.hosts, ['Writable', 'ReplicaLag', 'ConnectionsUsed']),

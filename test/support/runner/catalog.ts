@@ -35,9 +35,12 @@ export const costOf = ({ seconds }: Result): number => seconds ?? assumedSeconds
 export const fileOf = (name: string): string => `test/${name}.test.ts`;
 export const isLong = ({ name }: Scenario): boolean => !defaultScenarios.has(name);
 
-/** Their JVMs start again and again. Beside another scenario they miss their deadlines, and both take longer than in turn. */
+/**
+ * A journey keeps the processors busy by itself, and so do Pulsar's JVMs. Beside another scenario their servers fall behind and
+ * miss their deadlines, and both take longer than in turn.
+ */
 export const runsAlone = ({ name }: Scenario): boolean =>
-  /^e2e\/(pulsar(-life)?\/|supported\/pulsar)/.test(name);
+  /^e2e\/(journeys\/|pulsar(-life)?\/|supported\/pulsar)/.test(name);
 
 /** The first sentence of the comment that opens a file. */
 export const aboutOf = (source: string): string => {

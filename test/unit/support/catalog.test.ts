@@ -93,15 +93,15 @@ describe('the queue', () => {
     expect(queueSeconds([scenario('a', 60), scenario('b', 100), scenario('c', 70)])).toBe(130);
   });
 
-  it('gives a Pulsar cluster on hosts the whole machine', async () => {
-    const all = [scenario('a', 30), scenario('e2e/pulsar/x', 20), scenario('b', 40)];
+  it.each(['e2e/pulsar/x', 'e2e/journeys/x'])('gives %s the whole machine', async (heavy) => {
+    const all = [scenario('a', 30), scenario(heavy, 20), scenario('b', 40)];
     const events: string[] = [];
     await runQueue(all, async ({ name }) => {
       events.push(name);
       await Promise.resolve();
       events.push('end');
     });
-    expect([events.join(' '), queueSeconds(all)]).toEqual(['e2e/pulsar/x end b a end end', 60]);
+    expect([events.join(' '), queueSeconds(all)]).toEqual([`${heavy} end b a end end`, 60]);
   });
 
   it('has first what failed, never passed, or passed longest ago, as far as it fits', () => {
