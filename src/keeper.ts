@@ -1,5 +1,6 @@
 /** The keeper of the lease (guard/keeper/keeper.ts). The agent starts it with the runtime directory, and systemd ends it with the agent. */
 
+import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { systemGate } from './guard/gate/system.ts';
 import { Keeper } from './guard/keeper/keeper.ts';
@@ -52,6 +53,7 @@ const look = (): void => {
 
 // `systemctl kill` signals every process of the unit.
 for (const signal of ['SIGHUP', 'SIGINT', 'SIGTERM']) process.on(signal, () => undefined);
+const stopped = once(process, 'SIGTERM');
 
 for await (const line of createInterface({ input: process.stdin })) {
   const told = decodeMandate(line);
@@ -62,3 +64,6 @@ for await (const line of createInterface({ input: process.stdin })) {
 }
 keeper.abandon();
 setTimeout(() => process.exit(0), abandonedMs);
+// A unit that was masked has lost its KillMode=, so systemd waits for the keeper before it starts hostkeel-close.service.
+await stopped;
+process.exit(0);
