@@ -2,7 +2,7 @@
 
 import { complaint, succeeded } from '../../host/processes/failed.ts';
 import type { Processes } from '../../host/processes/port.ts';
-import { isStartRunning, killStart } from '../../host/units/kill-start.ts';
+import { killStart, runningStart } from '../../host/units/kill-start.ts';
 import type { Units } from '../../host/units/port.ts';
 import { OperatorError } from '../../model/errors.ts';
 import type { Fenceable } from '../../model/lease.ts';
@@ -23,9 +23,10 @@ export const serverKiller =
   async (server, limits) => {
     const { unit, start } = server;
     const brief = { ...limits, deadlineMs: limits.deadlineMs / 2 };
-    const [seen] = isStartRunning(unit, start) ? [] : await units.states([unit], brief).catch(() => []);
+    const running = runningStart(unit);
+    const [seen] = running !== undefined ? [] : await units.states([unit], brief).catch(() => []);
     // A stopped server writes nothing. A restarted one is read-only, and may be in the middle of crash recovery.
-    if (hasEnded(seen, start)) return;
+    if (hasEnded(seen, start) || (running ?? start) !== start) return;
     const keep = await read?.(server, limits);
     const killed = (): void => {
       void keep?.();

@@ -6,9 +6,9 @@
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { attempt } from '../../lib/attempt.ts';
 
-/** Whether this invocation of the unit runs. systemd keeps the link for its journal; false also where there is none. */
-export const isStartRunning = (unit: string, invocation: string, root = ''): boolean =>
-  attempt(() => readlinkSync(`${root}/run/systemd/units/invocation:${unit}`)) === invocation;
+/** The invocation of the unit that runs. systemd keeps the link for its journal; undefined also where there is none. */
+export const runningStart = (unit: string, root = ''): string | undefined =>
+  attempt(() => readlinkSync(`${root}/run/systemd/units/invocation:${unit}`));
 
 /** By hierarchy. */
 const cgroupsOf = (pid: string, root: string): ReadonlyMap<string, string> => {
@@ -39,7 +39,7 @@ export const processesOf = (unit: string, root = ''): readonly number[] => {
 /** Whether a signal was sent. Once the main process is dead, systemd kills whatever it forked meanwhile. */
 export const killStart = (unit: string, invocation: string, root = ''): boolean => {
   const pids = processesOf(unit, root);
-  if (!isStartRunning(unit, invocation, root)) return false;
+  if (runningStart(unit, root) !== invocation) return false;
   return pids.map((pid) => attempt(() => process.kill(pid, 'SIGKILL'))).includes(true);
 };
 
@@ -59,6 +59,6 @@ export const signalStart = (unit: string, invocation: string, signal: NodeJS.Sig
   const [main] = processesOf(unit, root)
     .map((pid) => ({ pid, started: startTimeOf(pid, root) }))
     .toSorted((a, b) => a.started - b.started);
-  if (main === undefined || !isStartRunning(unit, invocation, root)) return false;
+  if (main === undefined || runningStart(unit, root) !== invocation) return false;
   return attempt(() => process.kill(main.pid, signal)) === true;
 };

@@ -1,8 +1,9 @@
 /** A closing by the guard is noted only in the place of the very opening that it ended; a kill only hits that start. */
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { withFencedNote } from '../../../../src/daemon/wiring/guard.ts';
 import { serverKiller } from '../../../../src/guard/fence/kill.ts';
 import type { Processes } from '../../../../src/host/processes/port.ts';
+import * as starts from '../../../../src/host/units/kill-start.ts';
 import { emptyState } from '../../../../src/model/state.ts';
 import type { UnitState } from '../../../../src/model/units.ts';
 import * as by from '../../../support/builders/mysql.ts';
@@ -61,6 +62,14 @@ describe('the kill', () => {
 
   it('spares a server that has restarted, and so is read-only', async () => {
     const { ran, kill } = setUp('start-2');
+    await kill();
+    expect(ran).toEqual([]);
+  });
+
+  it('spares the next start also while systemd is silent', async () => {
+    const link = vi.spyOn(starts, 'runningStart').mockReturnValue('start-2');
+    onTestFinished(() => link.mockRestore());
+    const { ran, kill } = setUp(undefined);
     await kill();
     expect(ran).toEqual([]);
   });
