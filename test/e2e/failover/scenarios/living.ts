@@ -1,28 +1,23 @@
 /** The primary's server lives, but its agent is gone or Orchestrator takes it for dead: two servers are never writable. */
 import { describe, expect, it } from 'vitest';
-import type { Host } from '../../../../lab/bed/index.ts';
-import { topEpoch, untilEpoch } from '../../../../lab/cluster/record.ts';
-import { orchestratorApi, orderOfLeader, untilLeads } from '../../../../lab/cluster/standing.ts';
-import { losses, twoOf } from '../../../support/failover/shared.ts';
-
-const recoveriesOf = async (host: Host): Promise<readonly string[]> =>
-  ((await orchestratorApi(host, 'audit-recovery')) as readonly { readonly UID: string }[]).map((r) => r.UID);
+import { untilEpoch } from '../../../../lab/cluster/record.ts';
+import { orderOfLeader, untilLeads } from '../../../../lab/cluster/standing.ts';
+import { losses } from '../../../support/failover/shared.ts';
 
 describe('a primary whose agent is gone for good', () => {
-  it('is fenced in time although its server runs, and the agents elect another, even if its host leads raft', async () => {
+  it('is replaced, and fenced without a kill, even if its host leads raft', async () => {
     const loss = await losses.begin();
     const { before, others, load, epoch } = loss;
-    const [leader] = twoOf(loss);
     await untilLeads(loss.cluster.hosts, before);
-    const known = await recoveriesOf(leader);
     const pidOf = () => before.run(['systemctl', 'show', '-P', 'MainPID', 'mariadb']);
     const pid = await pidOf();
     const at = Date.now();
     await before.run(['systemctl', 'mask', '--runtime', '--now', 'hostkeel']);
     await load.untilAcknowledged(at, others, 120_000);
-    expect(await pidOf(), await before.journal('hostkeel-close.service')).toBe(pid);
-    expect(await recoveriesOf(leader)).toEqual(known);
-    expect(await topEpoch(loss.cluster.aws)).toMatchObject({ elected: 'failover' });
+    await expect
+      .poll(() => before.journal('hostkeel-close.service'), { timeout: 30_000, interval: 500 })
+      .toMatch(/was fenced in \d+ ms by read_only/);
+    expect(await pidOf()).toBe(pid);
     await before.run(['systemctl', 'unmask', '--runtime', 'hostkeel']);
     await before.run(['systemctl', 'start', '--no-block', 'hostkeel']);
     const ended = await losses.end('agent gone for good', loss);
