@@ -134,6 +134,7 @@ kill_server() {
   local killed="agent close-after-lease: $unit is killed: its lease is over, and it could not be fenced otherwise"
   [[ -n $unit ]] || return 0
   kill_start 2>/dev/null && echo "$killed" && return 0
+  invocation=$(readlink "/run/systemd/units/invocation:$unit")
   while IFS='=' read -r key value; do
     case $key in ActiveState) state=$value ;; InvocationID) invocation=$value ;; esac
   done < <(timeout 0.2 systemctl show --property=ActiveState --property=InvocationID -- "$unit")
