@@ -53,7 +53,7 @@ if [ "$1" = 0 ]; then
       tries=$((tries + 1))
       sleep 0.1
     done
-    for table in hostkeel_lease hostkeel_answers; do nft delete table inet $table 2>/dev/null || :; done
+    for table in hostkeel_lease hostkeel_answers hostkeel_refused; do nft delete table inet $table 2>/dev/null || :; done
     # Without the agent, the rules for raft's port would no longer follow the members.
     systemctl stop hostkeel-firewall.service 2>/dev/null || true
     rm -f /etc/systemd/system/hostkeel-firewall.service /etc/hostkeel-firewall.nft

@@ -1,5 +1,6 @@
 /** The kinds of steps, in one map from which the types of all steps and executors are derived. */
 
+import type { Connection } from './connection.ts';
 import type { PrimaryRecord } from './dns.ts';
 import type { NewFile } from './files.ts';
 import type { Archive, ExactPackage } from './image.ts';
@@ -161,6 +162,8 @@ export interface StepKinds {
     readonly notAfter?: number;
     /** Only an attempt: the step succeeds whatever the server answers, and waits at most this long for it, ms. */
     readonly attemptMs?: number;
+    /** A server on a lost host that the statements would try to reach. Connections to it fail at once meanwhile. */
+    readonly lostServer?: Connection;
   };
   /**
    * The only step that makes a member's server writable, or marks it as a standby's primary. It writes `file`, and runs the

@@ -7,6 +7,8 @@ import { lastReadingBy } from '../../guard/fence/last-reading.ts';
 import { sqlFence } from '../../guard/fence/sql.ts';
 import { withStopFence } from '../../guard/fence/stop.ts';
 import { markFenced } from '../../host/events/fence-marks.ts';
+import { libnftables } from '../../host/nftables/libnftables.ts';
+import { refusingBy } from '../../host/nftables/refusing.ts';
 import { sessionCloser } from '../../host/sessions/close.ts';
 import type { Poolers } from '../../host/sessions/poolers.ts';
 import type { StateHolder } from '../../host/state/holder.ts';
@@ -135,6 +137,7 @@ export const createEngine = (options: EngineOptions): Engine => {
     ...adapters,
     fence: withStopFence(sqlFence(adapters.sql), adapters, (server) => markEnded(server, 'stop')),
     kill: serverKiller(units, processes, lastReadingBy(adapters), (server) => markEnded(server, 'kill')),
+    whileRefusing: refusingBy(libnftables()),
     poolers: options.poolers,
     closeSessions: sessionCloser(adapters.sql, clock),
     cloud: options.ports.cloud,

@@ -1,4 +1,5 @@
 /** The port for the kernel's packet filter. */
+import type { Connection } from '../../model/connection.ts';
 
 export interface Nftables {
   /**
@@ -7,3 +8,6 @@ export interface Nftables {
    */
   run(commands: string): readonly unknown[];
 }
+
+/** Does the work, while this host's new connections to that server fail at once. */
+export type WhileRefusing = <T>(server: Connection, work: () => Promise<T>) => Promise<T>;

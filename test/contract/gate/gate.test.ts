@@ -25,7 +25,7 @@ const expected: Awaited<ReturnType<typeof observe>> = {
   'no port is read then': [],
 };
 
-let real: { readonly steps: unknown; readonly sockets: unknown };
+let real: { readonly steps: unknown; readonly sockets: unknown; readonly refusals: unknown };
 
 beforeAll(async () => {
   await ensurePackages(['iproute2', 'nftables']);
@@ -53,4 +53,8 @@ it('lets a replica go on, and gives each client a reset instead of the answer th
     told: ['ECONNRESET', 'ECONNRESET'],
     replicaIsSpared: true,
   });
+});
+
+it('refuses the connections to a lost server only for the time of the work', () => {
+  expect(real.refusals).toEqual(['ECONNREFUSED', 'connected', 'ECONNREFUSED', 'connected']);
 });

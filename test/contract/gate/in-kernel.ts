@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { endClients } from '../../../src/guard/gate/clients.ts';
 import { nftablesGate } from '../../../src/guard/gate/nftables.ts';
 import { libnftables } from '../../../src/host/nftables/libnftables.ts';
+import { refusingBy } from '../../../src/host/nftables/refusing.ts';
 import { systemProcesses } from '../../../src/host/processes/system.ts';
 import { ssSockets } from '../../../src/host/sockets/ss.ts';
 import { observe, port } from './observe.ts';
@@ -28,6 +29,23 @@ const passes = async (): Promise<boolean> => {
   const socket = connect(port, '127.0.0.1');
   return echoes(socket).finally(() => socket.destroy());
 };
+
+const connects = (address: string): Promise<string> => {
+  const socket = connect(port, address);
+  return once(socket, 'connect')
+    .then(
+      () => 'connected',
+      ({ code }) => code,
+    )
+    .finally(() => socket.destroy());
+};
+
+const refusals: string[] = [];
+for (const address of ['127.0.0.1', '::1'])
+  refusals.push(
+    await refusingBy(nftables)({ address, port }, () => connects(address)),
+    await connects(address),
+  );
 
 const steps = await observe({ gate, passes, flush: () => void nftables.run('flush ruleset') });
 
@@ -54,4 +72,4 @@ const sockets = {
   told: await Promise.all(told),
   replicaIsSpared: await echoes(replica),
 };
-process.stdout.write(JSON.stringify({ steps, sockets }), () => process.exit(0));
+process.stdout.write(JSON.stringify({ steps, sockets, refusals }), () => process.exit(0));

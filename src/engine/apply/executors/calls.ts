@@ -1,6 +1,7 @@
 /** Executors for calls to services and to the role store: SQL, API calls, create-only entries, and the agent's own notes. */
 
 import type { Http, HttpAnswer } from '../../../host/http/port.ts';
+import type { WhileRefusing } from '../../../host/nftables/port.ts';
 import type { Sql } from '../../../host/sql/port.ts';
 import { showDuration } from '../../../lib/quantity.ts';
 import { OperatorError, ProviderError } from '../../../model/errors.ts';
@@ -86,19 +87,23 @@ export const leftFor = (
 };
 
 const running =
-  (sql: Sql): Executor<'sql.run'> =>
+  (sql: Sql, whileRefusing?: WhileRefusing): Executor<'sql.run'> =>
   async (step, context) => {
-    const { target, statements, attemptMs } = step;
-    await sql
-      .query(target, statements, within(context, attemptMs ?? leftFor(step, context)))
-      .catch((error: unknown) => {
+    const { target, statements, attemptMs, lostServer } = step;
+    const limits = within(context, attemptMs ?? leftFor(step, context));
+    const query = () => sql.query(target, statements, limits);
+    await (whileRefusing && lostServer ? whileRefusing(lostServer, query) : query()).catch(
+      (error: unknown) => {
         if (attemptMs === undefined || !(error instanceof ProviderError)) throw error;
-      });
+      },
+    );
     return { changed: true };
   };
 
 export interface CallPorts {
   readonly sql: Sql;
+  /** Absent where no server runs, as in an image. */
+  readonly whileRefusing?: WhileRefusing;
   readonly http: Http;
   readonly cloud: Pick<Cloud, 'tag' | 'release' | 'prolong'>;
   /** The store below the present incarnation's prefix; throws an OperatorError while that is not known. */
@@ -107,6 +112,7 @@ export interface CallPorts {
 
 export const callExecutors = ({
   sql,
+  whileRefusing,
   http,
   cloud,
   store,
@@ -114,7 +120,7 @@ export const callExecutors = ({
   Executors,
   'sql.run' | 'api.call' | 'cloud.tag' | 'cloud.prolong' | 'cloud.release' | 'store.create' | 'state.note'
 > => ({
-  'sql.run': running(sql),
+  'sql.run': running(sql, whileRefusing),
   'api.call': calling(http),
   'cloud.tag': async ({ instance, region, key, value }, context) => {
     const member = region === undefined ? { instance } : { instance, region };

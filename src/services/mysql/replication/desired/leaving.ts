@@ -112,10 +112,12 @@ export const drainWants = (
   const notes = drainNote(input.service).write(inIncarnation(facts, { ...before, epoch, resumes, ...saved }));
   const noted = evenPaused(note(stage, `drain-${step}`, { notes }, because));
   if (step === 'note') return [noted];
-  return [
-    noted,
-    evenPaused(sql(stage, 'stop-receiver', input.options.socket, [stopReceiver(dialect.name)], because)),
-  ];
+  const stop = sql(stage, 'stop-receiver', input.options.socket, [stopReceiver(dialect.name)], because);
+  // MariaDB's receiver connects once more to tell its source, and would wait a second for a lost host.
+  const lost = facts.peers.find(({ address, unreachable }) => unreachable && address === replication?.host);
+  const lostServer = lost &&
+    dialect.name === 'mariadb' && { lostServer: { address: lost.address, port: input.options.port } };
+  return [noted, evenPaused({ ...stop, step: { ...stop.step, ...lostServer } })];
 };
 
 /** Fetches missing transactions from another replica. The server's own relay log is applied by now. */

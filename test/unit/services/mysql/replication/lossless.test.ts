@@ -160,6 +160,15 @@ describe('while a recovery runs', () => {
     });
   });
 
+  it("does not let MariaDB's receiver wait for a source whose host is lost", () => {
+    const stopBeside = (source: Facts['peers'][number]) =>
+      stepOf(draining(following(witness, { ...lost, peers: [source] }), 'connecting'), 'stop-receiver');
+    expect(stopBeside({ ...by.silent('i-1'), unreachable: true })).toMatchObject({
+      lostServer: { address: by.addressOf('i-1'), port: 3306 },
+    });
+    expect(stopBeside(by.peer('i-1'))).not.toHaveProperty('lostServer');
+  });
+
   it('the hook is told to hold, also on a host that does not lead raft', () => {
     const receiving = {
       wanted: 'lossless',
