@@ -1,7 +1,7 @@
 /** What the default run consists of, and what it may cost. */
 
 /** From a blank clone, on two cores of a 2 GHz Xeon. */
-export const budgetMinutes = 50;
+export const budgetMinutes = 42;
 
 /** How many scenarios run at once. */
 export const lanes = 2;
