@@ -72,3 +72,10 @@ it('is refused in a stage of the general cycle', async () => {
   expect((await host.pass([stage('s', wants)])).stages).toMatchObject([{ result: 'failed', exit: 'bug' }]);
   expect(await effects()).toEqual(none);
 });
+
+it('so is a fence', async () => {
+  const server = { unit: 'db.service', start: 'a', socket: '/s', closing: [] };
+  const step = { ...server, id: 's/close', kind: 'server.close', withinMs: 1_000, because: '' } as const;
+  const { stages } = await new EngineHost().pass([stage('s', [{ kind: 'do', step }])]);
+  expect(stages).toMatchObject([{ result: 'failed', exit: 'bug' }]);
+});
