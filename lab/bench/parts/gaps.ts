@@ -147,7 +147,7 @@ export const gaps: Part = {
   name: 'gaps',
   title: 'Time without commits',
   about: `The longest time between two acknowledged inserts of three clients, in new clusters with their defaults. Three hosts share one machine. The
-emulated role store answers in ${storeMs.read} ms, and takes ${storeMs.write} ms for a write. A killed MariaDB or MySQL is replaced, and a killed PostgreSQL is started again if that takes
-less than a second. In ${former.name}, Orchestrator goes first. [A trace](switchover.md#where-the-time-goes) shows where the time goes.`,
+emulated role store answers in ${storeMs.read} ms, and takes ${storeMs.write} ms for a write. A killed MariaDB or MySQL is replaced, and a killed PostgreSQL is started again, because it has
+little to replay. In ${former.name}, Orchestrator goes first. [A trace](switchover.md#where-the-time-goes) shows where the time goes.`,
   here: measure,
 };
