@@ -39,7 +39,9 @@ it('stays as it is until its owner asks, and then brings its rows into the clust
   await owner.run(['systemctl', 'restart', 'hostkeel'], { timeoutMs: 120_000 });
   await psql('CREATE TABLE orders AS SELECT 41; CREATE UNLOGGED TABLE carts AS SELECT 42');
   const started = await psql('SELECT pg_postmaster_start_time()');
+  await owner.run(['systemctl', 'stop', 'hostkeel']);
   await install(owner, await presentDeb());
+  await owner.run(['systemctl', 'start', 'hostkeel'], { timeoutMs: 120_000 });
   await untilAnswered(owner, ['status'], 0, '');
   expect(await psql('SELECT pg_postmaster_start_time()')).toBe(started);
 
