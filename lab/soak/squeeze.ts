@@ -65,8 +65,8 @@ const hogs = (memoryMb: number): { readonly [name: string]: readonly string[] } 
   ...Object.fromEntries([1, 2, 3].map((n) => [`processor-${n}`, forever(':')])),
   memory: forever(`{ head -c ${memoryMb}M /dev/zero; sleep 60; } | tail >/dev/null`),
   'small-syncs': forever(writes('small', 'bs=16k count=512 oflag=dsync')),
-  // More than the page cache has room for.
-  'large-syncs': forever(`${writes('large', `bs=1M count=${2 * spareMb} conv=fsync`)}; sleep 1`),
+  // More than the page cache has room for. In place, because new blocks would grow the host's sparse disk by a gigabyte a minute.
+  'large-syncs': forever(`${writes('large', `bs=1M count=${2 * spareMb} conv=notrunc,fsync`)}; sleep 1`),
 });
 
 export interface Squeezed {
