@@ -34,7 +34,7 @@ const fateInRecord = (record: RoleRecord, instance: string, epoch: number): Fate
 const silenceOf = (old: string, fate: Fate): string =>
   ({
     away: `${old} has not reported its transactions yet`,
-    replicates: `${old} came back without a record of its last transactions, so nobody can tell any more`,
+    replicates: `${old} is back, but the record has no report of its last transactions; if that is still so in a few minutes, nobody can tell any more`,
     left: `${old} left the cluster before it had reported its transactions`,
   })[fate];
 
@@ -56,12 +56,19 @@ interface Change {
   readonly handover: ActivationEntry['handover'];
   readonly returned: ReturnedEntry | undefined;
   readonly fate: Fate;
+  /** A client of this cluster had killed or cancelled a waiting commit by then. */
+  readonly cancelsSeen: boolean;
 }
 
+/** A primary that is cut off can report its clients' cancels only when it returns. */
+const hadCancels = ({ opened, returned = [] }: RoleRecord, upTo: number): boolean =>
+  opened.some(({ epoch, handover }) => epoch <= upTo && handover?.cancelsSeen) ||
+  returned.some(({ epoch, cancelled }) => epoch <= upTo && cancelled);
+
 /** The replicas prove nothing about a commit that was answered without them. Only the old primary knows of those. */
-const afterCancellable = ({ old, handover, returned, fate }: Change): LossVerdict => {
+const afterCancellable = ({ old, returned, fate, cancelsSeen }: Change): LossVerdict => {
   const proof = 'the successor has all that the replicas had received';
-  const onlyIfCancelled = handover?.cancelsSeen ? 'seen-before' : 'never-seen';
+  const onlyIfCancelled = cancelsSeen ? 'seen-before' : 'never-seen';
   if (returned === undefined)
     return { kind: 'unknown', because: `${proof}, and ${silenceOf(old, fate)}`, onlyIfCancelled };
   const { lacks: transactions, cancelled } = returned;
@@ -76,7 +83,7 @@ const afterCancellable = ({ old, handover, returned, fate }: Change): LossVerdic
     const because = `clients had killed or cancelled commits that waited on ${old}, and saw one succeed if no agent held its answer back in time`;
     return { kind: 'may-be-lost', because, transactions };
   }
-  const because = `${proof}, and ${old} died without a record of whether a client did that to the rest`;
+  const because = `${proof}, and the server of ${old} ended without a record of whether a client did that to the rest`;
   return { kind: 'may-be-lost', because, transactions, onlyIfCancelled };
 };
 
@@ -153,7 +160,7 @@ export const verdictOf = (
           broken,
         };
   const fate = replicating.includes(old) ? 'replicates' : fateInRecord(record, old, epoch);
-  const change = { old, handover, returned, fate };
+  const change = { old, handover, returned, fate, cancelsSeen: hadCancels(record, epoch) };
   return broken.length === 0 ? byProof(change) : withBroken(change, broken);
 };
 

@@ -138,10 +138,23 @@ describe('the verdict', () => {
     );
   });
 
+  it('knows of cancels that only an earlier old primary has reported', () => {
+    const next = by.writerEntry(3, 'i-3');
+    const handover = { ...byReplicas, cancellable: true } as const;
+    const historyAfter = (cancelled: boolean) => {
+      const record = recordWith(handover, { lacks: '0-1-9', cancelled });
+      const opened = [...record.opened, { ...by.openedEntry(3), handover }];
+      return verdictOf({ ...record, writers: [...record.writers, next], opened }, next)?.onlyIfCancelled;
+    };
+    expect([historyAfter(true), historyAfter(false)]).toEqual(['seen-before', 'never-seen']);
+  });
+
   it('does not wait for an old primary that is back without its record, or has left', () => {
     const record = recordWith({ ...byReplicas, cancellable: true });
     expect(verdictOf(record, claim)?.because).toContain('i-1 has not reported its transactions yet');
-    expect(verdictOf(record, claim, ['i-1'])?.because).toContain('nobody can tell any more');
+    expect(verdictOf(record, claim, ['i-1'])?.because).toContain(
+      'if that is still so in a few minutes, nobody can tell',
+    );
     expect(verdictOf({ ...record, voters: [by.votersEntry(['i-2', 'i-3'])] }, claim)?.because).toContain(
       'i-1 left the cluster',
     );
