@@ -67,10 +67,14 @@ const withoutWrites = (
   const why =
     status === undefined ? silenceText(input, primary.host) : `the primary ${name} is ${primary.row.state}`;
   const others = servers.filter((one) => one !== primary && !one.row.readReplica).map(({ host }) => host);
+  const next =
+    reachable < quorumOf(voters)
+      ? ` This host reaches only ${reachable} of ${voters} agents. If the others run, they may have another primary: ask one of them.`
+      : replacingText(input, others);
   return {
     serves: false,
     survives: false,
-    sentence: `No server is known to take writes: ${why}.${replacingText(input, others)}`,
+    sentence: `No server is known to take writes: ${why}.${next}`,
     problems: [],
   };
 };

@@ -48,6 +48,16 @@ it('says that the agents are choosing a successor, unless one of them is held up
   expect(afterPowerLoss(70_000, voted).sentence).not.toContain('choosing');
 });
 
+it('a primary that is cut off says that the others may have gone on', () => {
+  const { sentence } = overviewIn({
+    self: 'i-1',
+    hosts: { 'i-1': serverDown, 'i-2': 'silent', 'i-3': 'silent' },
+  });
+  expect(sentence).toMatch(
+    /^No server is known to take writes: .* reaches only 1 of 3 .* ask one of them\.$/,
+  );
+});
+
 it('asks nothing while an agent starts its server, and the end of its pause otherwise', () => {
   const remedies = (host: Forced) =>
     groupsOf(overviewIn({ hosts: { 'i-3': host } })).map(({ remedy }) => remedy);
