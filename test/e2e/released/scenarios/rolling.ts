@@ -91,9 +91,11 @@ export const upgradesHostByHost = (commit: string, server: Database): void => {
 
   step('an old host is lost for good, and another old one takes its place', async () => {
     // A slow boot may have ended in an election.
-    if ((await primaryHostOf(members)) === host(1))
+    if (hadFailover && (await primaryHostOf(members)) === host(1))
       await untilAnswered(host(1), ['switchover', '--to', host(2).name, '--yes'], 0, 'is the primary');
-    const lost = hadFailover ? (await rolesOf(members))[0] : host(3);
+    const lost = hadFailover
+      ? (await rolesOf(members))[0]
+      : (but(host(1), await primaryHostOf(members))[0] as Host);
     expect(lost).not.toBe(host(1));
     await loseForGood(lost, host(4));
     // Without a failover, that release leaves the lost host among the voters.
