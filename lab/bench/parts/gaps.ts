@@ -1,6 +1,6 @@
-/** How long clients go without a commit when the primary is lost or moved, in this release and the one before. */
+/** How long clients go without a commit when the primary is lost or moved. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Host, type Image, step } from '../../bed/index.ts';
+import { type Host, step } from '../../bed/index.ts';
 import { faultsOf, startLoad } from '../../client/load.ts';
 import {
   agentYaml,
@@ -12,8 +12,6 @@ import {
 import { untilAnswered, untilConverged } from '../../cluster/look.ts';
 import { signalServer } from '../../cluster/server.ts';
 import { primaryHostOf, untilTopologyIs } from '../../cluster/standing.ts';
-import { releasedImage } from '../../package/released.ts';
-import { former } from '../former.ts';
 import { median } from '../measure.ts';
 import { orchestratorName } from '../orchestrator-alone.ts';
 import type { Budget, Options, Part, Result } from '../part.ts';
@@ -76,7 +74,6 @@ interface Setup {
   readonly targets: readonly (number | undefined)[];
 }
 
-/** The former release needs the option. */
 const withElection = withoutOrchestrator(agentYaml, 'failover: agents');
 
 const setups: readonly Setup[] = [
@@ -103,11 +100,9 @@ const setups: readonly Setup[] = [
 ];
 
 /** The gaps of each move, s. */
-const gapsOf = async ({ name, options }: Setup, runs: number, image?: Image): Promise<number[][]> => {
+const gapsOf = async ({ name, options }: Setup, runs: number): Promise<number[][]> => {
   const byAgents = !options.yaml.includes('profile: orchestrator');
-  const cluster = await step(`${name}, ${image ? former.name : 'this release'}`, () =>
-    formedCluster({ name: 'gaps', ...options, ...(image && { image }) }),
-  );
+  const cluster = await step(name, () => formedCluster({ name: 'gaps', ...options }));
   const gaps = moves.map((): number[] => []);
   try {
     await slowStore(cluster);
@@ -121,25 +116,19 @@ const gapsOf = async ({ name, options }: Setup, runs: number, image?: Image): Pr
   }
 };
 
-const cellOf = (gaps: readonly number[] = []): string => {
-  const [least, middle, most] = spreadCells(gaps);
-  return `${middle} (${least} to ${most})`;
-};
-
 const measure = async ({ failovers }: Options): Promise<readonly Result[]> => {
   const rows: string[][] = [];
   const budgets: Budget[] = [];
   for (const setup of setups) {
     const own = await gapsOf(setup, failovers);
-    const before = await gapsOf(setup, failovers, await releasedImage(former.commit, setup.options.server));
     for (const [i, move] of moves.entries()) {
       const what = `${setup.name}, ${move.name}`;
       const allowed = setup.targets[i];
-      rows.push([what, cellOf(own[i]), cellOf(before[i])]);
+      rows.push([what, ...spreadCells(own[i] ?? [])]);
       if (allowed !== undefined) budgets.push({ what, measured: median(own[i] ?? []), allowed, unit: 's' });
     }
   }
-  const table = tableOf(['median (least to most), s', 'this release', former.name], rows);
+  const table = tableOf(['s', 'least', 'median', 'most'], rows);
   return [{ text: `Runs of each: ${failovers}, with ${orchestratorName()}.\n\n${table}`, budgets }];
 };
 
@@ -148,6 +137,6 @@ export const gaps: Part = {
   title: 'Time without commits',
   about: `The longest time between two acknowledged inserts of three clients, in new clusters with their defaults. Three hosts share one machine. The
 emulated role store answers in ${storeMs.read} ms, and takes ${storeMs.write} ms for a write. A killed MariaDB or MySQL is replaced, and a killed PostgreSQL is started again, because it has
-little to replay. In ${former.name}, Orchestrator goes first. [A trace](switchover.md#where-the-time-goes) shows where the time goes.`,
+little to replay. [A trace](switchover.md#where-the-time-goes) shows where the time goes.`,
   here: measure,
 };
