@@ -22,6 +22,8 @@ export interface Outage {
   readonly hasFailed?: true;
   /** The arbiter gets no head start, and its recoveries of the holder are aborted. */
   readonly skipsArbiter?: true;
+  /** When this agent will vote, unless something changes before. */
+  readonly voteDue?: number;
   /** Since when this agent has voted that the holder is lost. Absent while it does not. */
   readonly votedAt?: number;
 }

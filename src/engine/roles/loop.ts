@@ -29,8 +29,8 @@ interface Configured {
   readonly reader: RoleReader;
 }
 
-/** The longest that the cycle gives way before one of its passes, and how often it looks meanwhile; ms. */
-const givingWayMs = { most: 2_000, every: 25 };
+/** The longest that the cycle gives way before one of its passes: to the roles' work, and with the wait for a vote before that. How often it looks meanwhile. All in ms. */
+const givingWayMs = { toWork: 2_000, most: 5_000, every: 25 };
 const afterFailureMs = 1_000;
 
 const resultsOf = ({ stages }: Outcome): string =>
@@ -105,12 +105,15 @@ export class RoleLoop {
     await this.#queue;
   }
 
-  /** Lets the roles have the processors first, while a pass is due or the primary moves. */
+  /** Leaves the processors to the roles while a pass is due or the primary moves, and to a crashed primary while it restarts. */
   async giveWay(signal: AbortSignal): Promise<void> {
     const clock = this.#clock;
-    const isBusy = (): boolean =>
-      this.isActive &&
-      (this.#isWoken || this.#busySince !== undefined || clock.now().mono < this.#pace.busyUntil);
+    const began = clock.now().mono;
+    const isBusy = (now = clock.now().mono): boolean => {
+      const { lossDue, busyUntil } = this.#pace;
+      const hasWork = this.#isWoken || this.#busySince !== undefined || now < Math.max(lossDue, busyUntil);
+      return this.isActive && hasWork && now < Math.max(began, lossDue) + givingWayMs.toWork;
+    };
     await poll({ everyMs: givingWayMs.every, withinMs: givingWayMs.most, clock }, (isOver) =>
       isBusy() && !isOver() && !signal.aborted ? again : undefined,
     );

@@ -87,33 +87,31 @@ const causeOf = ({ input, top, report, isOpened, isOwn, own }: Seen): OutageCaus
 const isSentBy = ({ own, address }: Pick<Seen, 'own' | 'address'>): boolean =>
   own.streams === true && own.replicatesFrom === address;
 
-const isDue = (
+/** When this agent votes, ms since boot. Undefined if time alone will not make it vote. */
+const voteDueOf = (
   { input, top, isOwn, address, own, report }: Seen,
   { cause, since, causeSince }: Outage,
   hasVoted: boolean,
-): boolean => {
-  const forMs = input.at.mono - causeSince;
+): number | undefined => {
   const isSent = isSentBy({ own, address });
   switch (cause) {
     case 'resigned':
-      return true;
+      return since;
     case 'down':
       // A restart does not call off an election that has begun.
-      return hasVoted || report?.starts !== true || input.at.mono - since >= patienceMs.starting;
+      return hasVoted || report?.starts !== true ? since : since + patienceMs.starting;
     case 'silent': {
       // A receiver takes longer than this to notice that a host is gone.
       const isUp = isSent && !peerOf(input, top.holder.instance)?.unreachable;
-      return (
-        Math.min(forMs, input.at.mono - input.askedAt) >= (isUp ? patienceMs.sending : patienceMs.silent)
-      );
+      return Math.max(causeSince, input.askedAt) + (isUp ? patienceMs.sending : patienceMs.silent);
     }
     case 'hung':
       // The holder cannot tell a server that hangs from one that is only slow to accept a connection.
-      return !isOwn && !isSent && forMs >= patienceMs.hung;
+      return isOwn || isSent ? undefined : causeSince + patienceMs.hung;
     case 'closed': {
       const { holder, withHolder, others } = patienceMs.closed;
       const agrees = peerOf(input, top.holder.instance)?.status?.ballot?.lost === top.epoch;
-      return forMs >= (isOwn ? holder : agrees ? withHolder : others);
+      return causeSince + (isOwn ? holder : agrees ? withHolder : others);
     }
   }
 };
@@ -209,9 +207,9 @@ export const trackElection = (tracked: Tracked | undefined, snapshot: ElectionIn
   const bootMs = opened.lossless === undefined ? patienceMs.unseen : isColdStart ? patienceMs.coldStart : 0;
   const mayBoot = !election.hasSeenPrimary && mono - outage.since < bootMs;
   const votedAt = before?.outage?.epoch === top.epoch ? before.outage.votedAt : undefined;
-  if (!votes || mayBoot || !isDue(seen, outage, votedAt !== undefined))
-    return { election: { ...election, outage }, mono };
-  return { election: { ...election, outage: { ...outage, votedAt: votedAt ?? mono } }, mono };
+  const voteDue = votes && !mayBoot ? voteDueOf(seen, outage, votedAt !== undefined) : undefined;
+  const vote = voteDue !== undefined && (mono < voteDue ? { voteDue } : { votedAt: votedAt ?? mono });
+  return { election: { ...election, outage: { ...outage, ...vote } }, mono };
 };
 
 /** The vote that this agent publishes. */

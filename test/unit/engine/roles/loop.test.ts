@@ -9,6 +9,7 @@ import { makePlan } from '../../../../src/engine/plan/make.ts';
 import { RoleLoop } from '../../../../src/engine/roles/loop.ts';
 import { stateHolder } from '../../../../src/host/state/holder.ts';
 import type { Current } from '../../../../src/model/current.ts';
+import type { Outage } from '../../../../src/model/election.ts';
 import type { Facts } from '../../../../src/model/facts.ts';
 import { unknown } from '../../../../src/model/reading.ts';
 import type { Selection } from '../../../../src/model/selection.ts';
@@ -174,7 +175,7 @@ const setUp = ({
     };
     return { end };
   };
-  return { seen, state, roles, pass, wake, begin };
+  return { seen, state, roles, clock, pass, wake, begin };
 };
 
 /** After a first cycle. */
@@ -263,6 +264,54 @@ describe('while the primary moves', () => {
     expect(seen.did).toEqual([]);
     for (let ms = 0; ms < 750; ms += 250) await wake().then(() => pass(225));
     expect(seen.did).toEqual(['web']);
+  });
+
+  const beforeVote = (
+    voteDue: number,
+    more: Partial<Outage> = {},
+    hasSeenPrimary = true,
+  ): Partial<Facts> => ({
+    election: {
+      elects: 'first',
+      hasSeenPrimary,
+      outage: { epoch: 1, since: 0, cause: 'down', causeSince: 0, voteDue, ...more },
+    },
+  });
+
+  it('the cycle gives way while a crashed primary may still return, and no longer', async () => {
+    const { seen, wake, begin, pass, clock } = await atRest();
+    seen.more = beforeVote(clock.now().mono + 5_000);
+    await wake();
+    await begin('', ['web']);
+    await pass(3_000);
+    expect(seen.did).toEqual([]);
+    seen.more = {};
+    await wake().then(() => pass(600));
+    expect(seen.did).toEqual(['web']);
+  });
+
+  it.each([
+    ['is only read-only', { cause: 'closed' }, true, 1_000],
+    ['has not served since this agent started', {}, false, 1_000],
+    ['is waited for longer than five seconds', {}, true, 5_100],
+  ] as const)('the cycle goes on beside a primary that %s', async (_, more, hasSeenPrimary, ms) => {
+    const { seen, wake, begin, pass, clock } = await atRest();
+    seen.more = beforeVote(clock.now().mono + 10_000, more, hasSeenPrimary);
+    await wake();
+    await begin('', ['web']);
+    await pass(ms);
+    expect(seen.did).toEqual(['web']);
+  });
+
+  it('a pass comes when the vote is due, and few before', async () => {
+    const { seen, wake, pass, clock } = await atRest();
+    const voteDue = clock.now().mono + 1_075;
+    seen.more = beforeVote(voteDue);
+    seen.told.length = 0;
+    await wake();
+    await pass(1_050);
+    expect(seen.told).toContain(voteDue);
+    expect(seen.told.filter((at) => at < voteDue)).toHaveLength(4);
   });
 
   it("no pass waits for the disk to save a stage's result", async () => {
