@@ -84,8 +84,9 @@ export const mysqlPremises = (server: 'mariadb' | 'mysql', yaml: string): void =
       expect(books.missing.ofOld.filter((n) => !text.includes(`@1=${n}`))).toEqual([]);
       const said = await succeeds(replicas[0], 'failovers');
       console.log(`${missingIn(books)} rows are missing\n${said}`);
-      expect(said).toContain('possibly acknowledged');
-      expect(said).not.toContain('nothing acknowledged was lost');
+      const last = said.trim().split('\n\n').at(-1);
+      expect(last).toContain('possibly acknowledged');
+      expect(last).not.toContain('nothing acknowledged was lost');
       await outside.detach();
     },
   );
