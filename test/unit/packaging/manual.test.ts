@@ -18,7 +18,8 @@ it('the index links every page', () => {
 it('the README has the measured times without commits', () => {
   const sections = read('docs/internals/bench.md').split(/^## /m);
   const section = sections.find((one) => one.startsWith('Time without commits')) ?? '';
-  const medians = [...section.matchAll(/^\| [^|]+ \| ([\d.]+) \(/gm)].map(([, figure]) => `${figure} s`);
+  const rows = section.matchAll(/^\| [^|]+ \| [\d.]+ \| ([\d.]+) \|/gm);
+  const medians = [...rows].map(([, figure]) => `${figure} s`);
   expect(medians).toHaveLength(12);
   expect(read('README.md').match(/(?<=\| )[\d.]+ s(?= \|)/g)).toEqual(medians);
 });
