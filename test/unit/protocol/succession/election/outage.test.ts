@@ -68,6 +68,19 @@ it('does not date a loss from minutes in which the server went on sending', () =
   expect(tracked?.election.outage).toMatchObject({ cause: 'hung', since: 173_000 });
 });
 
+it('says when its vote is due, until it has voted', () => {
+  let tracked: Tracked | undefined;
+  const outages = [0, 1_000, 2_999, 3_000].map((mono) => {
+    const at = { wall: by.now.wall + mono, mono };
+    const look = { at, self: 'i-2', service: 'mysql', roles: known(recordOf(), at), askedAt: 0 };
+    const peers = [mono === 0 ? telling({ readOnly: false }) : by.silent('i-1')];
+    tracked = trackElection(tracked, { ...look, own: replica, peers });
+    return tracked?.election.outage;
+  });
+  expect(outages.map((outage) => outage?.voteDue)).toEqual([undefined, 3_000, 3_000, undefined]);
+  expect(outages.at(-1)?.votedAt).toBe(3_000);
+});
+
 it('nobody votes while commits have yet to become lossless', () => {
   expect(
     votesAt(telling({ down: true }), () => ({ own: { ...replica, awaitsLossless: true } })),
