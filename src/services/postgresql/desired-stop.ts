@@ -40,6 +40,9 @@ done
 export const stopDropInOf = (input: Input): string =>
   `/etc/systemd/system/${placesOf(input).unit}.d/hostkeel-stop.conf`;
 
+/** systemd lets any other delay end up to 250 ms late, while clients wait. The unit's own script still delays repeated restarts. */
+const restartAtOnce = 'RestartSec=0\n';
+
 /** These files are not in the unit's fingerprint: systemd applies them to a running server. */
 export const stopFiles = (input: Input, bin: string): readonly FileWant[] => {
   if (input.config.foreground !== undefined) return [];
@@ -47,7 +50,9 @@ export const stopFiles = (input: Input, bin: string): readonly FileWant[] => {
   const because = 'a shutdown may take as long as it advances';
   const { replication } = input.options;
   const afterwards = `${placesOf(input).settings}/stopped.sh`;
-  const asMember = replication ? `${leaveBeforeStop}ExecStopPost=-/bin/sh ${afterwards}\n` : '';
+  const asMember = replication
+    ? `${leaveBeforeStop}ExecStopPost=-/bin/sh ${afterwards}\n${restartAtOnce}`
+    : '';
   return [
     ...(replication
       ? [textFile(afterwards, controlScript(input, bin), 'a successor needs the last position')]
