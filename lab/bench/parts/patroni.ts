@@ -1,4 +1,4 @@
-/** PostgreSQL under the agents against PostgreSQL under Patroni, in turn on the same three hosts. */
+/** PostgreSQL under the agents against PostgreSQL under Patroni, round by round in turn. */
 
 import { withAgent } from '../../bed/index.ts';
 import { must } from '../../bed/run.ts';
@@ -13,18 +13,18 @@ import { spreadCells } from '../spread.ts';
 import { tableOf } from '../table.ts';
 import { slowStore } from './gaps.ts';
 
-const managers = [agents, patroniDefaults, patroniShortest];
+/** The closest rival runs next to the agents, because the machine's speed drifts. */
+const managers = [agents, patroniShortest, patroniDefaults];
 
 /** The rounds of each of `managers`. */
 type Measured = readonly (readonly Round[])[];
 
 /** The hosts are off before and after. */
-const roundsOf = async (cluster: Cluster, manager: Manager, count: number): Promise<readonly Round[]> => {
+const roundOf = async (cluster: Cluster, manager: Manager): Promise<Round> => {
   await bootUnder(cluster, manager, managers);
-  const rounds: Round[] = [];
-  while (rounds.length < count) rounds.push(await measureRound(cluster, manager));
+  const round = await measureRound(cluster, manager);
   await Promise.all(cluster.hosts.map((host) => host.pullPlug()));
-  return rounds;
+  return round;
 };
 
 const tableFor = (measured: Measured): string => {
@@ -53,13 +53,15 @@ const tableFor = (measured: Measured): string => {
 
 const budgetsFor = (measured: Measured): readonly Budget[] =>
   events.map((event, i) => {
-    const [own = Number.NaN, ...others] = measured.map((rounds) =>
-      median(rounds.flatMap((r) => r.recoveries[i]?.gapSeconds ?? [])),
+    const [own = [], ...others] = measured.map((rounds) =>
+      rounds.map((r) => r.recoveries[i]?.gapSeconds ?? Number.NaN),
     );
+    const ratioTo = (other: readonly number[]): number =>
+      median(own.map((gap, round) => gap / (other[round] ?? Number.NaN)));
     const what = `${event}: the gap against the better one of Patroni`;
     return {
       what,
-      measured: own / Math.min(...others),
+      measured: Math.max(...others.map(ratioTo)),
       allowed: event === 'power loss' ? 0.5 : 1,
       unit: '×',
     };
@@ -74,35 +76,35 @@ const faultsFor = (measured: Measured): string =>
     )
     .join(' ') || 'No acknowledged row was lost, and no two servers took writes at once.';
 
+const versionsOn = async ({ bed }: Cluster): Promise<string> => {
+  const admin = `--admindir=${bed.host('orders-1').root}/var/lib/dpkg`;
+  const versions = await must(['dpkg-query', admin, '--show', 'postgresql-17', 'patroni', 'etcd-server']);
+  return versions.trim().replaceAll('\t', ' ').replaceAll('\n', ', ');
+};
+
 const measure = async ({ failovers }: Options): Promise<readonly Result[]> => {
   const image = await withAgent(await withPatroni(await postgresqlPackages()));
-  const cluster = await layCluster({ name: 'patroni', server: 'postgresql', image });
-  try {
+  await using beds = new AsyncDisposableStack();
+  const contenders: { manager: Manager; cluster: Cluster; rounds: Round[] }[] = [];
+  for (const [i, manager] of managers.entries()) {
+    const cluster = await layCluster({ name: `patroni-${i}`, server: 'postgresql', image });
+    beds.defer(cluster.down);
     await slowStore(cluster);
-    const measured: (readonly Round[])[] = [];
-    // The agents come last: they leave units that would start beside Patroni.
-    for (const manager of managers.toReversed())
-      measured.unshift(await roundsOf(cluster, manager, failovers));
-    const host = cluster.bed.host('orders-1');
-    const packages = ['postgresql-17', 'patroni', 'etcd-server'];
-    const versions = await must([
-      'dpkg-query',
-      `--admindir=${host.root}/var/lib/dpkg`,
-      '--show',
-      ...packages,
-    ]);
-    const installed = versions.trim().replaceAll('\t', ' ').replaceAll('\n', ', ');
-    const text = `Rounds: ${failovers}, with ${installed}. ${faultsFor(measured)}\n\n${tableFor(measured)}`;
-    return [{ text, budgets: budgetsFor(measured) }];
-  } finally {
-    await cluster.down();
+    contenders.push({ manager, cluster, rounds: [] });
   }
+  for (let round = 0; round < failovers; round += 1)
+    for (const { manager, cluster, rounds } of round % 2 === 0 ? contenders : contenders.toReversed())
+      rounds.push(await roundOf(cluster, manager));
+  const measured = contenders.map(({ rounds }) => rounds);
+  const installed = await versionsOn(contenders[0]?.cluster as Cluster);
+  const text = `Rounds: ${failovers}, with ${installed}. ${faultsFor(measured)}\n\n${tableFor(measured)}`;
+  return [{ text, budgets: budgetsFor(measured) }];
 };
 
 export const patroni: Part = {
   name: 'patroni',
   title: 'PostgreSQL against Patroni',
-  about: `\`npm run bench -- patroni --failovers N\`: three Debian 13 hosts run each contender in turn. Every commit waits for one of two replicas.
+  about: `\`npm run bench -- patroni --failovers N\`: each contender has three Debian 13 hosts, which run only during its round. They take turns, round by round. Every commit waits for one of two replicas.
 
 - **Patroni** has \`synchronous_mode: quorum\`, strict, with \`pg_rewind\` and no TLS. Its etcd runs on the same hosts, and is never led from the primary's.
   "Shortest" is the least that it accepts (\`ttl: 20\`, \`loop_wait: 1\`, \`retry_timeout: 3\`), and \`wal_retrieve_retry_interval = 100ms\`.
