@@ -1,7 +1,7 @@
 /** Debian's Patroni and etcd under their own units, with strict quorum commit. */
 import { type Host, type Image, withPackages } from '../../bed/index.ts';
 import { type Cluster, secrets } from '../../cluster/cluster.ts';
-import { until } from '../../cluster/look.ts';
+import { sql, until } from '../../cluster/look.ts';
 import { primaryHostOf } from '../../cluster/standing.ts';
 import type { Manager } from './manager.ts';
 
@@ -77,9 +77,13 @@ const moveEtcdLeader = async (to: Host, hosts: readonly Host[]): Promise<void> =
   await to.run(['etcdctl', `--endpoints=${endpoints}`, 'move-leader', id]);
 };
 
+export const quorumStandbys = "SELECT count(*) FROM pg_stat_replication WHERE sync_state = 'quorum'";
+
 const untilReady = async ({ hosts }: Cluster): Promise<void> => {
   const members = (): Promise<string> => patronictl(hosts[0] as Host, 'list', '--format', 'tsv');
+  // After a boot, etcd still has what the members said before it.
   const isReady = async (): Promise<boolean> =>
+    (await sql(await primaryHostOf(hosts), quorumStandbys)) === '2' &&
     (await members()).match(/Quorum Standby\tstreaming/g)?.length === 2;
   await until('Patroni has two quorum standbys', isReady, members, 180_000, 1_000);
   const primary = await primaryHostOf(hosts);

@@ -8,6 +8,7 @@ import { primaryHostOf, untilStreamed, write } from '../../cluster/standing.ts';
 import { drivers } from '../../database/index.ts';
 import { restMs } from '../parts/gaps.ts';
 import type { Manager } from './manager.ts';
+import { quorumStandbys } from './patroni.ts';
 
 export const events = ['switchover', 'crash', 'power loss'] as const;
 export type Event = (typeof events)[number];
@@ -127,10 +128,7 @@ const commitRate = async (cluster: Cluster, primary: Host, clients: number): Pro
     'CREATE TABLE bench.commits (n BIGINT GENERATED ALWAYS AS IDENTITY PRIMARY KEY, v CHAR(100))',
     ...drivers.postgresql.account('bench', password, 'bench'),
   );
-  const waits = await sql(
-    primary,
-    "SHOW synchronous_commit; SELECT count(*) FROM pg_stat_replication WHERE sync_state = 'quorum'",
-  );
+  const waits = await sql(primary, `SHOW synchronous_commit; ${quorumStandbys}`);
   if (waits !== 'on\n2') throw new Error(`commits do not wait for one of two replicas: ${waits}`);
   const to = `host=${primary.address} user=bench dbname=postgres sslmode=disable`;
   const report = await replicaOf(cluster, primary).run(
