@@ -4,26 +4,40 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type Connection, drivers, writableQuery } from '../database/index.ts';
 import type { Plan } from './row.ts';
 
-/** Not by fetch, which takes several times the processor's time. Rejects unless it is the primary. */
-const ask = (host: string): Promise<string> =>
-  new Promise((resolve, reject) => {
-    const asking = get({ host, port: 8701, path: '/primary' }, (answer) =>
-      answer.resume().statusCode === 200 ? resolve(host) : reject(new Error(`${host} is not the primary`)),
-    );
+/** Not by fetch, which takes several times the processor's time. Undefined if the host says nothing in time. */
+const statusOf = (host: string, port: number): Promise<number | undefined> =>
+  new Promise((resolve) => {
+    const asking = get({ host, port, path: '/primary' }, (answer) => resolve(answer.resume().statusCode));
     const late = setTimeout(() => asking.destroy(), 400);
-    asking.on('error', reject).once('close', () => clearTimeout(late));
+    asking.on('error', () => resolve(undefined)).once('close', () => clearTimeout(late));
   });
 
 /** How long all clients share one poll's result, ms. A real balancer polls far less often. */
 const believedMs = 100;
 
-export const balancerOf = (hosts: readonly string[]): (() => Promise<string | undefined>) => {
+/** A real balancer checks each host by itself. So a host that was silent is asked again, but no poll waits for it. */
+export const balancerOf = (hosts: readonly string[], port = 8701): (() => Promise<string | undefined>) => {
+  const silent = new Set<string>();
+  const ask = async (host: string): Promise<string> => {
+    const status = await statusOf(host, port);
+    if (status === undefined) silent.add(host);
+    else silent.delete(host);
+    if (status !== 200) throw new Error(`${host} is not the primary`);
+    return host;
+  };
+  const poll = (): Promise<string> => {
+    const answers = hosts.map((host) => ({ isAwaited: !silent.has(host), answer: ask(host) }));
+    return Promise.race([
+      Promise.any(answers.map(({ answer }) => answer)),
+      Promise.any(answers.filter(({ isAwaited }) => isAwaited).map(({ answer }) => answer)),
+    ]);
+  };
   let look: Promise<string | undefined> | undefined;
   const forget = (): void => {
     look = undefined;
   };
   return () => {
-    look ??= Promise.any(hosts.map(ask))
+    look ??= poll()
       .catch(() => undefined)
       .finally(() => setTimeout(forget, believedMs));
     return look;

@@ -55,7 +55,7 @@ export const slowStore = async ({ aws }: Cluster): Promise<void> => {
 };
 
 const gapOf = async (cluster: Cluster, move: Move, byAgents: boolean): Promise<number> => {
-  const load = await startLoad(cluster, { idle: false, watchMs: 250, asksServers: true });
+  const load = await startLoad(cluster, { idle: false, watchMs: 250 });
   await sleep(restMs);
   await move.begin(cluster, load.writer);
   await load.untilAcknowledged(Date.now() + 500, cluster.hosts);
@@ -135,8 +135,7 @@ const measure = async ({ failovers }: Options): Promise<readonly Result[]> => {
 export const gaps: Part = {
   name: 'gaps',
   title: 'Time without commits',
-  about: `The longest time between two acknowledged inserts of three clients, in new clusters with their defaults. The clients ask the servers who takes
-writes, every 20 ms, so a load balancer's interval is not in these times. Three hosts share one machine. The
+  about: `The longest time between two acknowledged inserts of three clients, in new clusters with their defaults. Three hosts share one machine. The
 emulated role store answers in ${storeMs.read} ms, and takes ${storeMs.write} ms for a write. A killed MariaDB or MySQL is replaced, and a killed PostgreSQL is started again, because it has
 little to replay. [A trace](switchover.md#where-the-time-goes) shows where the time goes.`,
   here: measure,
