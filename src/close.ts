@@ -86,7 +86,7 @@ const fenceExpired = async (): Promise<Answer> => {
   };
   // The agent's chain, because that agent is gone.
   const gate = systemGate('agent', { clock, processes });
-  const ended = gate.shut({ ...guarded, open: true });
+  const ended = gate.shut(gate.asAgentKept({ ...guarded, open: true }));
   if (guarded.mayLapse) await ended;
   const { by, because, ms, wasOpen } = await fenceServer(guarded, ports, fenceMs(guarded));
   const why = unrenewed(Math.max(0, since.mono - Math.max(end, file.renewal()?.end ?? 0)));

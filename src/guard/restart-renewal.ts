@@ -23,7 +23,7 @@ export interface RenewerDeps {
   readonly clock: Clock;
   readonly terms: LeaseTerms;
   readonly file: Pick<LeaseFile, 'read' | 'leaveRenewal'>;
-  readonly gate: Pick<KeptGate, 'start' | 'write'>;
+  readonly gate: Pick<KeptGate, 'asAgentKept' | 'start' | 'write'>;
   /** Requests a renewal. Never rejects; answers within D. */
   readonly prove: (guarded: Guarded) => Promise<RenewalResult>;
   /** Lets the restart go on. */
@@ -52,14 +52,15 @@ export const renewForRestart = async (deps: RenewerDeps, signal: AbortSignal): P
     if (lease.pid !== leaving) return 'the next agent has renewed the lease';
     const t0 = clock.now().mono;
     if (t0 >= until) return `no other agent has renewed the lease in time${missing ? `; ${missing}` : ''}`;
-    const timer = gate.start(lease.guarded, terms.leaseMs);
+    const kept = gate.asAgentKept(lease.guarded);
+    const timer = gate.start(kept, terms.leaseMs);
     const renewal = await prove(lease.guarded);
     if (renewal.kind === 'higher') return renewal.because;
     missing = renewal.kind === 'none' ? renewal.because : undefined;
     const end = leaseEnd(t0, terms);
     const isProved = renewal.kind === 'proved';
     // The next agent may have fenced the server and lifted the gate meanwhile.
-    const isGated = file.read() !== undefined && gate.write(lease.guarded, end, isProved ? timer : undefined);
+    const isGated = file.read() !== undefined && gate.write(kept, end, isProved ? timer : undefined);
     if (isProved && isGated) file.leaveRenewal({ ...lease, end });
     if (isProved || attempt >= attempts) ready();
     await clock.sleep(Math.max(0, terms.pollMs - (clock.now().mono - t0)), signal).catch(() => undefined);

@@ -28,6 +28,7 @@ export class KeptGate {
   #view: Pick<LeaseView, 'hasGate' | 'gateFault'> = {};
   #lookAt = Number.NEGATIVE_INFINITY;
   #isLifting = false;
+  #isInUse = false;
 
   constructor(deps: KeptGateDeps) {
     this.#deps = deps;
@@ -36,6 +37,16 @@ export class KeptGate {
   /** What became of the last transaction. */
   get view(): Pick<LeaseView, 'hasGate' | 'gateFault'> {
     return this.#view;
+  }
+
+  /**
+   * For the units that stand in for the agent, and have rights of their own: the server without its gate, if the agent has written no
+   * table. An agent that the kernel refuses could neither renew nor lift their rule, so no client would get through again.
+   */
+  asAgentKept(guarded: Guarded): Guarded {
+    const { gate: _, ...withoutGate } = guarded;
+    this.#isInUse ||= guarded.needsGate ?? this.#deps.gate.read() !== undefined;
+    return this.#isInUse ? guarded : withoutGate;
   }
 
   /** Comes before the request for a renewal. Undefined if the server has no gate, or the kernel refuses. */

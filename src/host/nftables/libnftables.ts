@@ -35,19 +35,26 @@ const open = () => {
   return { lib, functions, context };
 };
 
+/** A process without CAP_NET_ADMIN never gains it, and the library would write a line to stderr at each further attempt. */
+const lacksRight = /cache initialization failed: Operation not permitted/;
+
 /** Loads the library at the first use, and again after each failure to load it. */
 export const libnftables = (): Nftables => {
   let opened: ReturnType<typeof open> | undefined;
+  let refusal: Error | undefined;
   return {
     run(commands) {
+      if (refusal !== undefined) throw refusal;
       opened ??= open();
       const { functions, context } = opened;
       const code = functions.nft_run_cmd_from_buffer(context, commands);
       // Reading a buffer empties it, but leaves its old text in place until the next is written.
       const output = textAt(functions.nft_ctx_get_output_buffer(context)) ?? '';
       const error = textAt(functions.nft_ctx_get_error_buffer(context)) ?? '';
-      if (code !== 0) throw new Error(`nftables: ${error.split('\n')[0]}`);
-      return commands.startsWith('list ') ? JSON.parse(output).nftables : [];
+      if (code === 0) return commands.startsWith('list ') ? JSON.parse(output).nftables : [];
+      const failure = new Error(`nftables: ${error.split('\n')[0]}`);
+      if (lacksRight.test(failure.message)) refusal = failure;
+      throw failure;
     },
   };
 };

@@ -14,12 +14,17 @@ import { FakeLeaseFile, guardedServer, guardIn, proved, unproved } from '../../s
 const { leaseMs, pollMs } = defaultTerms;
 const settle = () => new Promise((resolve) => setImmediate(resolve));
 
+const host = () => {
+  const clock = new FakeClock();
+  return { clock, kernel: new FakeKernel(clock) };
+};
+
 /** `answer` gives the nth proof, which takes 300 ms. */
 const renew = async (
   answer: (n: number, file: FakeLeaseFile) => RenewalResult,
   more: Partial<Guarded> = {},
+  { clock, kernel } = host(),
 ) => {
-  const clock = new FakeClock();
   const file = new FakeLeaseFile();
   const began = clock.now().mono;
   file.record = { guarded: guardedServer(more), end: began + 1_000, pid: 1 };
@@ -33,7 +38,7 @@ const renew = async (
     readyAfter ||= asked;
   };
   const because = await renewForRestart(
-    { clock, terms: defaultTerms, file, gate: new FakeKernel(clock).keptBy('renewer'), prove, ready },
+    { clock, terms: defaultTerms, file, gate: kernel.keptBy('renewer'), prove, ready },
     new AbortController().signal,
   );
   const end = file.renewal()?.end;
@@ -66,6 +71,23 @@ describe('the renewer', () => {
 
   it.each([{ open: false }, { until: 200_000 }])('asks nothing for a server with %j', async (more) => {
     expect(await renew(() => proved, more)).toMatchObject({ asked: 0, endsAfter: undefined });
+  });
+
+  it.each([
+    ['begins no gate for an agent that has none', {}, false, true],
+    ["keeps the agent's gate, also after a flush", {}, true, false],
+    ['writes a gate that is gone, if the terms need it', { needsGate: true }, false, false],
+  ] as const)('%s', async (_, terms, hasTable, passesAfterwards) => {
+    const { clock, kernel } = host();
+    const gate = { ports: [3306], replicas: [] };
+    if (hasTable) kernel.gate('agent').write(gate);
+    const flushing = (): RenewalResult => {
+      kernel.flush();
+      return proved;
+    };
+    await renew(flushing, { gate, ...terms }, { clock, kernel });
+    clock.advance(leaseMs);
+    expect(kernel.passes(3306)).toBe(passesAfterwards);
   });
 
   it("needs a majority without its own host, whose vote is the agent's", () => {
