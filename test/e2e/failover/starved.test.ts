@@ -55,14 +55,14 @@ const withoutGate = (host: Host): Promise<void> =>
 
 /**
  * Sends the signal $1 to the agent, and to the keeper unless $2 is set, just before their server is to be fenced. That leaves systemd the least time. Prints
- * how many ms after that instant the server was killed or fenced in order.
+ * how many ms after that instant the server was killed or fenced in order. Fails if the agent has fenced it before.
  */
 const untilFenced = `exec {never}<> <(:)
 source <(sed '$d' /usr/lib/hostkeel/agent)
 read_lease /run/hostkeel/lease
 server=$(systemctl show -P MainPID "$unit") agent=$(systemctl show -P MainPID hostkeel) keeper=$(pgrep -P $agent -f keeper.mjs)
 touch /run/watching
-until read_lease /run/hostkeel/lease; over=$end; take_renewal /run/hostkeel/renewal; boot_ms; ((now > over - 80)); do read -rt 0.01 -u $never; done
+until read_lease /run/hostkeel/lease || exit 1; over=$end; take_renewal /run/hostkeel/renewal; boot_ms; ((now > over - 80)); do read -rt 0.01 -u $never; done
 [[ -n $2 ]] && keeper=
 kill -$1 $agent $keeper
 while read -r -d '' status </proc/$server/status; [[ -n $status && ! $status =~ State:.Z|ShdPnd:.[0-9a-f]*[13579bdf]..[^0-9a-f] ]]; do
@@ -179,12 +179,11 @@ describe.each([
       await expect
         .poll(async () => (await primary.exec(['test', '-e', '/run/watching'])).code, { timeout: 30_000 })
         .toBe(0);
-      await cluster.bed.partition(
-        [primary.name],
-        others.map(({ name }) => name),
-      );
+      // While a lease lapses, the agent would read of its successor in the role store, and fence at once.
+      const store = terms === 'short' ? ['bridge'] : [];
+      await cluster.bed.partition([primary.name], [...others.map(({ name }) => name), ...store]);
       const lateMs = Number(await fenced);
-      console.log(`${server}, ${words}: fenced ${lateMs} ms after the end of the lease`);
+      console.log(`${server}, ${words}: fenced ${lateMs} ms after the fence was due`);
       await calm();
       await load.untilAcknowledged(Date.now(), others, 60_000);
       await cluster.bed.heal();
