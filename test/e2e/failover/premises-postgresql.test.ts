@@ -44,6 +44,8 @@ const failOver = async ([primary, ...replicas]: readonly [Host, Host, Host]): Pr
     replicas.map(({ name }) => name),
   );
   await expect.poll(() => writableHostsOf(replicas), patiently).toHaveLength(1);
+  // Its own subscription passes no gate, and would take the last row too.
+  await expect.poll(() => writableHostsOf([primary]), patiently).toEqual([]);
   await stop();
   await sql(publisher.host, 'INSERT INTO feed DEFAULT VALUES');
   const successor = await primaryHostOf(replicas);
