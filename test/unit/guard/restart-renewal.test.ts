@@ -90,6 +90,17 @@ describe('the renewer', () => {
     expect(kernel.passes(3306)).toBe(passesAfterwards);
   });
 
+  it('remembers that the agent had a gate, if the ruleset is flushed between two rounds', () => {
+    const { kernel } = host();
+    const gate = { ports: [3306], replicas: [] };
+    const guarded = guardedServer({ gate });
+    const renewer = kernel.keptBy('renewer');
+    kernel.gate('agent').write(gate);
+    renewer.asAgentKept(guarded);
+    kernel.flush();
+    expect(renewer.asAgentKept(guarded).gate).toEqual(gate);
+  });
+
   it("needs a majority without its own host, whose vote is the agent's", () => {
     const [list] = by.record().voters;
     const { cluster, incarnation } = by.peerStatus('i-2');
