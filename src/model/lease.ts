@@ -67,7 +67,7 @@ export interface Guarded extends Fenceable {
   readonly gate?: GateRule;
   /** Its epoch's terms rely on the gate, or cannot be read. */
   readonly needsGate?: true;
-  /** It is writable in an epoch with such terms, so the end of its lease is only a pause at first. */
+  /** It is writable in an epoch with such terms, and its commits wait for voters. So the end of its lease is only a pause at first. */
   readonly mayLapse?: true;
   readonly note: FencedNote;
   /** Absent unless a probe is configured. */

@@ -7,17 +7,19 @@ interface Breach {
   readonly leavesRows?: true;
   /** The members' data may differ even after it has ended. */
   readonly outlasts?: true;
+  /** Some commits succeed without a voter, so a gate does not stop them. Only a fence does. */
+  readonly skipsWait?: true;
   /** A schema's owner asks for it in so many words, so it never degrades a cluster. */
   readonly isChosen?: true;
 }
 
 /** The ways in which a premise is broken, by the names that the option `waive` takes. */
 export const breaches = {
-  'outside-acknowledger': { isInLog: true },
-  'commits-without-wait': { isInLog: true },
-  'subscriptions-without-wait': { isInLog: true },
+  'outside-acknowledger': { isInLog: true, skipsWait: true },
+  'commits-without-wait': { isInLog: true, skipsWait: true },
+  'subscriptions-without-wait': { isInLog: true, skipsWait: true },
   'unsynced-commits': {},
-  'unlogged-changes': { leavesRows: true, outlasts: true },
+  'unlogged-changes': { leavesRows: true, outlasts: true, skipsWait: true },
   'statement-logging': { leavesRows: true, outlasts: true },
   'replication-filters': { outlasts: true },
   'skipped-errors': { outlasts: true },

@@ -9,9 +9,10 @@ import { arbiter } from '../arbiter/rules.ts';
 import { fenceEnd, termsOf } from '../lease/terms.ts';
 import { lastActivated, sameHolder } from '../record/epochs.ts';
 import { addressOf, nameAt } from '../terms/address.ts';
+import { premisesReport, skipsWaitIn } from '../terms/premises-report.ts';
 import { freshServer } from '../terms/server-report.ts';
 import { type RoleInput, takeoverGraceMs } from '../terms/types.ts';
-import { isOff, recordStatusOf } from '../terms/voters.ts';
+import { isOff, recordStatusOf, reportsOf } from '../terms/voters.ts';
 
 export interface FenceWait {
   /** From this monotonic instant on, no other server is writable. */
@@ -85,6 +86,14 @@ export const leasesOver = (
     }),
   );
 
+/** A holder whose commits do not all wait for a voter is stopped only by its fence, so the wait includes the time for that. */
+const withTimeToFence = (input: RoleInput, entry: ClaimEntry): Pick<ClaimEntry, 'terms'> => {
+  const { primaryPremises } = premisesReport.anyAge(reportsOf(input, input.self.instance), input.service);
+  return entry.terms.gated && skipsWaitIn(entry.epoch, primaryPremises)
+    ? { terms: { ...entry.terms, closeMs: defaultTerms.closeMs } }
+    : entry;
+};
+
 /** The fence wait of this host's claim. `claimed` is t_claim: when a majority had acknowledged the epoch. */
 export const fenceWaitOf = (
   input: RoleInput,
@@ -111,7 +120,10 @@ export const fenceWaitOf = (
     const previousClosed = older.every(({ closed }) => closed === 'ack') ? 'ack' : 'gone';
     return { until: claimed, previousClosed, unproved };
   }
-  const holders = [...open, ...unseen.map(() => ({ terms: longestTerms }))];
+  const holders = [
+    ...open.map((entry) => withTimeToFence(input, entry)),
+    ...unseen.map(() => ({ terms: longestTerms })),
+  ];
   const until = leasesOver(input, holders, claimed, input.claimed?.lastProof);
   return { until, previousClosed: 'lease', unproved };
 };

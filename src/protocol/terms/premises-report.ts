@@ -1,5 +1,6 @@
 /** What an agent publishes about the premises of lossless failover (the premise rule in docs/internals/protocol.md). Pure. */
 import * as z from 'zod';
+import { breachOf } from '../../model/premise.ts';
 import { declareReport, type Reporter } from '../../model/report.ts';
 import { comparisonReport } from './comparison-report.ts';
 
@@ -45,6 +46,10 @@ export const premisesReport = declareReport('The premises of a database server',
     "a broken premise of this server after which the members' data has not been compared",
   ),
 });
+
+/** Whether the primary of that epoch was last seen to commit without a voter. It then has to be fenced as under the long terms. */
+export const skipsWaitIn = (epoch: number, newest: Observation | undefined): boolean =>
+  newest?.epoch === epoch && newest.broken.some(({ name }) => breachOf(name).skipsWait);
 
 /** Why a replica's data may not be the primary's. Undefined if nothing says so. */
 export const whyDiffers = (status: Reporter, service: string): string | undefined => {

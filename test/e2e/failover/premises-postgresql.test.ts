@@ -34,8 +34,14 @@ const step = stepsWith(async () => undefined, 400_000);
 const lastRowOf = async (host: Host, database?: string): Promise<number> =>
   Number(await sql(host, 'SELECT coalesce(max(n), 0) FROM feed', database));
 
-/** Cuts the primary from the members alone while the publisher writes. Returns how many of its rows the cluster then lacks. */
-const failOver = async ([primary, ...replicas]: readonly [Host, Host, Host]): Promise<number> => {
+/**
+ * Cuts the primary from the members alone while the publisher writes. Returns how many of its rows the cluster then lacks.
+ * A subscription passes no gate, so one that does not wait is ended only by the fence.
+ */
+const failOver = async (
+  [primary, ...replicas]: readonly [Host, Host, Host],
+  doesWait: boolean,
+): Promise<number> => {
   const stop = await publisher.feed();
   const before = await lastRowOf(publisher.host);
   await expect.poll(() => lastRowOf(replicas[0], 'shop'), patiently).toBeGreaterThan(before);
@@ -44,8 +50,8 @@ const failOver = async ([primary, ...replicas]: readonly [Host, Host, Host]): Pr
     replicas.map(({ name }) => name),
   );
   await expect.poll(() => writableHostsOf(replicas), patiently).toHaveLength(1);
-  // Its own subscription passes no gate, and would take the last row too.
-  await expect.poll(() => writableHostsOf([primary]), patiently).toEqual([]);
+  if (doesWait) await expect.poll(() => writableHostsOf([primary]), patiently).toEqual([]);
+  expect(await writableHostsOf([primary])).toEqual([]);
   await stop();
   await sql(publisher.host, 'INSERT INTO feed DEFAULT VALUES');
   const successor = await primaryHostOf(replicas);
@@ -100,7 +106,7 @@ step('a subscription that is waived loses rows, and the verdict admits the loss'
   await publisher.subscribe(primary);
   await untilBroken(replica, 'subscriptions-without-wait');
   console.log((await agent(replica, 'status')).stdout);
-  missing = await failOver(roles);
+  missing = await failOver(roles, false);
   expect(missing).toBeGreaterThan(0);
   await vi.waitUntil(async () => (await lastVerdictOn(replica))?.saved, patiently);
   expect(await lastVerdictOn(replica)).toMatchObject({
@@ -117,6 +123,6 @@ step('without the waiver, the agent makes it wait, and a failover loses none of 
   await untilAnswered(primary, ['events'], 0, 'now wait for a replica (feed in shop)');
   await untilMended(primary, 'subscriptions-without-wait');
   const roles = await rolesOf(cluster.hosts);
-  expect(await failOver(roles)).toBe(missing);
+  expect(await failOver(roles, true)).toBe(missing);
   await expect.poll(() => lastVerdictOn(roles[1]), patiently).toMatchObject({ kind: 'nothing-lost' });
 });

@@ -10,6 +10,7 @@ import { lastKnown } from '../../../model/reading.ts';
 import { recordsNoTakeovers } from '../../../protocol/arbiter/right.ts';
 import { highestClaim, sameHolder } from '../../../protocol/record/epochs.ts';
 import { newestVoters } from '../../../protocol/record/voters/listed.ts';
+import { premisesReport, skipsWaitIn } from '../../../protocol/terms/premises-report.ts';
 import type { ActivationNote } from '../../../protocol/terms/types.ts';
 import { takeoverGraceMs } from '../../../protocol/terms/types.ts';
 import type { ServerView } from './driver.ts';
@@ -76,6 +77,7 @@ const currentActivation = (
  * kinds. `isActivated`: the agent has made the server writable in that epoch.
  */
 const gateOf = (
+  service: string,
   facts: Facts,
   epoch: number,
   isActivated: boolean,
@@ -85,10 +87,11 @@ const gateOf = (
   const voters = (record && newestVoters(record)) ?? facts.state.voters?.entry;
   if (epoch === 0 || voters?.members.length === 1) return {};
   const terms = record?.writers.find((claim) => claim.epoch === epoch)?.terms;
+  const skipsWait = skipsWaitIn(epoch, premisesReport.own(facts, service).primaryPremises);
   return {
     gate,
     ...((terms === undefined || terms.gated) && { needsGate: true }),
-    ...(terms?.gated && isActivated && { mayLapse: true }),
+    ...(terms?.gated && isActivated && !skipsWait && { mayLapse: true }),
   };
 };
 
@@ -122,7 +125,7 @@ export const guardedOf = (
     start,
     open,
     ...means,
-    ...gateOf(facts, epoch, open && opening?.epoch === epoch && opening.phase !== 'closed', gate),
+    ...gateOf(service, facts, epoch, open && opening?.epoch === epoch && opening.phase !== 'closed', gate),
     note: { key, instead: note('open'), value: note('closed') },
   };
 };

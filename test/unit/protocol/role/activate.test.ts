@@ -8,6 +8,7 @@ import { known, unknown } from '../../../../src/model/reading.ts';
 import type { ClaimEntry, RoleRecord } from '../../../../src/model/roles.ts';
 import { fenceEnd, holderTerms, termsOf } from '../../../../src/protocol/lease/terms.ts';
 import { decideRole } from '../../../../src/protocol/role/decide.ts';
+import { premisesReport } from '../../../../src/protocol/terms/premises-report.ts';
 import { type LocalServer, type RoleInput, takeoverGraceMs } from '../../../../src/protocol/terms/types.ts';
 import * as by from '../../../support/builders/mysql.ts';
 import { arbiter, recovery, roleInput, seen } from '../../../support/builders/role.ts';
@@ -64,6 +65,23 @@ const opened = (scene: Scene): unknown => {
 };
 
 describe('a claimed epoch', () => {
+  it.each([
+    ['subscriptions-without-wait', 1, 5_003],
+    ['subscriptions-without-wait', 0, 3_503],
+    ['skipped-errors', 1, 3_503],
+  ])('waits for the fence of a primary whose commits skip the wait: %s in epoch %i', (name, epoch, ms) => {
+    const terms = holderTerms(true, { acks: 1 });
+    const writers = [by.writerEntry(1, 'i-1', { terms }), ...(claimedRecord.writers?.slice(1) ?? [])];
+    const broken = [{ name, because: '', remedy: '' }];
+    const published = { mysql: premisesReport.write({ primaryPremises: { epoch, number: 1, broken } }) };
+    const decision = decide({
+      record: { ...claimedRecord, writers },
+      local: { published },
+      input: { claimed: { epoch: 2, mono: by.now.mono } },
+    });
+    expect(decision).toMatchObject({ kind: 'wait', due: by.now.mono + ms });
+  });
+
   it('is activated after the fence wait', () => {
     expect(opened({})).toMatchObject({ epoch: 2, previousClosed: 'lease' });
     const early = decide({ input: { claimed: { epoch: 2, mono: over + 1 } } });

@@ -5,6 +5,7 @@ import type { LeaseView } from '../../../../../src/model/lease.ts';
 import { defaultTerms } from '../../../../../src/model/lease.ts';
 import { known, unknown } from '../../../../../src/model/reading.ts';
 import { holderTerms } from '../../../../../src/protocol/lease/terms.ts';
+import { premisesReport } from '../../../../../src/protocol/terms/premises-report.ts';
 import type { Observed } from '../../../../../src/services/mysql/observed.ts';
 import { guarded } from '../../../../../src/services/mysql/replication/guarded.ts';
 import * as by from '../../../../support/builders/mysql.ts';
@@ -62,6 +63,26 @@ describe('a guarded server', () => {
     const view = guarded.serverToGuard(inputOf(), facts, seen());
     expect(view).toMatchObject({ gate: { ports: [3306] } });
     expect(typeof view === 'object' && [view.needsGate, view.mayLapse]).toEqual(expected);
+  });
+
+  it.each([
+    ['outside-acknowledger', 1, undefined],
+    ['commits-without-wait', 1, undefined],
+    ['subscriptions-without-wait', 1, undefined],
+    ['unlogged-changes', 1, undefined],
+    ['unsynced-commits', 1, true],
+    ['unlogged-changes', 0, true],
+  ])('may lapse only while all its commits wait for a voter: %s in epoch %i', (name, epoch, mayLapse) => {
+    const record = by.record({
+      voters: [by.votersEntry(['i-1', 'i-2', 'i-3'])],
+      writers: [by.writerEntry(1, 'i-1', { terms: holderTerms(true, { acks: 1 }) })],
+      opened: [by.openedEntry(1)],
+    });
+    const broken = [{ name, because: '', remedy: '', waived: true }];
+    const published = { mysql: premisesReport.write({ primaryPremises: { epoch, number: 1, broken } }) };
+    const facts = living('i-1', { state: noted('open'), roles: known(record, by.now), published });
+    const view = guarded.serverToGuard(inputOf(), facts, seen());
+    expect(typeof view === 'object' && [view.needsGate, view.mayLapse]).toEqual([true, mayLapse]);
   });
 
   it('has a write probe if one is configured', () => {
