@@ -58,3 +58,14 @@ it('lets a replica go on, and gives each client a reset instead of the answer th
 it('refuses the connections to a lost server only for the time of the work', () => {
   expect(real.refusals).toEqual(['ECONNREFUSED', 'connected', 'ECONNREFUSED', 'connected']);
 });
+
+it('writes one line to the journal of a process without CAP_NET_ADMIN, however often that asks', async () => {
+  const source = join(import.meta.dirname, '../../../src/host/nftables/libnftables.ts');
+  const script = `const nftables = (await import(process.argv[1])).libnftables();
+    for (let i = 0; i < 5; i++) try { nftables.run('list tables'); } catch ({ message }) { console.log(message); }`;
+  const node = [process.execPath, '--no-warnings', '--input-type=module', '-e', script, source];
+  const argv = ['--net', 'setpriv', '--bounding-set=-net_admin', '--inh-caps=-net_admin', ...node];
+  const { stdout, stderr } = await promisify(execFile)('unshare', argv);
+  expect(stdout.match(/Operation not permitted/g)).toHaveLength(5);
+  expect(stderr.trimEnd().split('\n')).toHaveLength(1);
+});
