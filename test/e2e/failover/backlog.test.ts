@@ -44,7 +44,8 @@ const sysbench =
     await sql(primary, 'CREATE DATABASE sbtest');
     const socket = `--mysql-socket=/proc/${primary.leaderPid()}/root/run/mysqld/mysqld.sock`;
     const argv = [
-      'sysbench',
+      // Threads that load this plugin at the same moment fail to log in.
+      ...['env', 'LIBMYSQL_PLUGINS=caching_sha2_password', 'sysbench'],
       'oltp_write_only',
       socket,
       '--mysql-user=root',
