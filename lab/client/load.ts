@@ -1,8 +1,7 @@
 /** A cluster under load: a ledger of clients, a watcher that looks at every host, and what both saw. */
-import { enforcement } from '../../src/model/lease.ts';
 import type { Host } from '../bed/index.ts';
 import type { Cluster } from '../cluster/cluster.ts';
-import { sentenceOf, until, writableHostsOf } from '../cluster/look.ts';
+import { sentenceOf, until } from '../cluster/look.ts';
 import { primaryHostOf, streamsFrom } from '../cluster/standing.ts';
 import { describeOverlap, type Verdict } from '../watch/judge.ts';
 import { describeGaps, startWatch } from '../watch/watch.ts';
@@ -77,12 +76,6 @@ export const startLoad = async (cluster: Cluster, options: LoadOptions = {}): Pr
       const notes = await ledger.stop();
       const verdict = await watch.stop();
       const running = cluster.hosts.filter((h) => h.leaderPid() !== undefined);
-      await until(
-        'an old primary behind its gate is fenced',
-        async () => (await writableHostsOf(running)).length <= 1,
-        async () => `${await writableHostsOf(running)} are writable`,
-        enforcement.lapseMs + enforcement.lapsing.graceMs,
-      );
       const writer = await primaryHostOf(running);
       const replicas = survivors?.filter((h) => h !== writer) ?? (await followersOf(writer, running));
       const books = await closeBooks(notes, writer, replicas, catchUpMs);

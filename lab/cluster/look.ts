@@ -101,14 +101,21 @@ export const untilSettled = (hosts: readonly Host[], timeoutMs = 240_000): Promi
 /** Whether the host's kernel keeps all clients from its server. */
 export const isShut = async (host: Host): Promise<boolean> => (await host.exec(knock(2))).code === shutCode;
 
+const isWritable = async (host: Host): Promise<boolean> =>
+  (await sql(host, writableQuery(driverOf(host))).catch(() => '')) === '1';
+
+/** A knock takes seconds, and a fence may end and lift the gate meanwhile. So the server is asked again. */
+const isOpen = async (host: Host): Promise<boolean> => !(await isShut(host)) && isWritable(host);
+
+const those = async (hosts: readonly Host[], test: typeof isOpen): Promise<readonly Host[]> => {
+  const answers = await Promise.all(hosts.map(test));
+  return hosts.filter((_, at) => answers[at]);
+};
+
 /** Hosts whose server takes writes: exactly one in a healthy cluster. Beside another, one that no client reaches does not count. */
 export const writableHostsOf = async (hosts: readonly Host[]): Promise<readonly string[]> => {
-  const open = await Promise.all(
-    hosts.map(async (h) => ((await sql(h, writableQuery(driverOf(h))).catch(() => '')) === '1' ? [h] : [])),
-  );
-  const writable = open.flat();
-  const shut = writable.length > 1 ? await Promise.all(writable.map(isShut)) : [];
-  return writable.filter((_, at) => !shut[at]).map(({ name }) => name);
+  const writable = await those(hosts, isWritable);
+  return (writable.length > 1 ? await those(writable, isOpen) : writable).map(({ name }) => name);
 };
 
 /** Retries until `agent …` exits with this code and prints this. Returns its whole output. */
