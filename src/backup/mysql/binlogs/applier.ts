@@ -3,8 +3,8 @@
  * would stop at statements that failed in part, and at transactions that lie between the two ends of another.
  */
 
-import { basename, join } from 'node:path';
-import { lchown, stat } from '../../../host/files/guarded.ts';
+import { basename, extname, join } from 'node:path';
+import { lchown, rm, stat } from '../../../host/files/guarded.ts';
 import type { Row } from '../../../host/sql/port.ts';
 import { again, poll } from '../../../lib/poll.ts';
 import { withoutValues } from '../../../model/applier-error.ts';
@@ -26,6 +26,19 @@ export const layRelayLogs = async (directory: string, count: number): Promise<vo
   const index = join(directory, `${replayName}.index`);
   await writeForServer(index, logs.map((path) => `./${basename(path)}\n`).join(''));
   for (const path of logs) await lchown(path, uid, gid);
+};
+
+/**
+ * Returns a function that deletes the logs before the one that a status names, which frees space for the data that they add.
+ * With its own relay_log_purge, MySQL 9 stops after a log that does not end in a rotation, such as one from a crash or one
+ * that is cut: it looks for a log that it has purged already.
+ */
+const purger = (directory: string) => {
+  let oldest = 1;
+  return async ({ Relay_Log_File: name }: Row): Promise<void> => {
+    const current = Number(extname(String(name)).slice(1));
+    for (; oldest < current; oldest += 1) await rm(relayLog(directory, oldest), { force: true });
+  };
 };
 
 /** Every statement in a log has succeeded once, so nothing is checked that its session may have switched off. */
@@ -85,16 +98,22 @@ const cannotConvert = 3854;
 /** Applies the relay logs up to `last`, then shuts the server down. It uses its own account, because the logs may change root's. */
 export const apply = async (
   applier: Applier,
+  directory: string,
   { socket }: Pick<OwnServer, 'socket'>,
   last: Transaction,
   { sql, signal, doing, whileDoing, afterwards = [] }: ReplayOptions,
 ): Promise<void> => {
   const ctx = { signal, deadlineMs: askMs };
   const account = `'${replayName}'@localhost`;
-  const begin = [`CREATE USER ${account}`, `GRANT ALL ON *.* TO ${account}`, ...applier.begin];
-  await sql.query({ socket }, asTexts(begin), ctx);
+  const setUp = [
+    `CREATE USER ${account}`,
+    `GRANT ALL ON *.* TO ${account}`,
+    'SET GLOBAL relay_log_purge = OFF',
+  ];
+  await sql.query({ socket }, asTexts([...setUp, ...applier.begin]), ctx);
   const own = { socket, user: replayName };
   const questions = [[applier.status], [applier.position]];
+  const purge = purger(directory);
   let reportedAt = performance.now();
   let idle = 0;
   await poll({ everyMs: pollMs, signal }, async () => {
@@ -105,6 +124,7 @@ export const apply = async (
     idle = isIdle(applier, status, row) ? idle + 1 : 0;
     if (idle >= idlePolls)
       throw new ReplayEnded(position, `the binary logs end at ${position} instead of ${showPoint(last)}`);
+    await purge(status);
     await whileDoing();
     if (performance.now() - reportedAt < progressEveryMs) return again;
     reportedAt = performance.now();
@@ -118,6 +138,7 @@ export const apply = async (
 /** Replays on `replaying`, then checks the position on a restarted server, which reports what the data really contains. */
 export const applyAndCheck = async (
   applier: Applier,
+  directory: string,
   replaying: OwnServer,
   restart: () => Promise<OwnServer>,
   last: Transaction,
@@ -126,7 +147,7 @@ export const applyAndCheck = async (
   const { position, isReached } = applier;
   const { sql, signal } = options;
   try {
-    await apply(applier, replaying, last, options);
+    await apply(applier, directory, replaying, last, options);
     await replaying.ended;
   } finally {
     await replaying.stop();

@@ -36,7 +36,7 @@ export interface RelayLogFile {
   readonly log: Pick<StoredLog, 'closed' | 'before'>;
 }
 
-/** When the transaction after `position` was written, ms since 1970. The server has deleted the logs it has finished. */
+/** When the transaction after `position` was written, ms since 1970. The logs that are applied may be gone. */
 export const nextTransactionTime = async (
   position: string,
   logs: readonly RelayLogFile[],

@@ -26,8 +26,6 @@ const settings = [
 export const mariadbApplier: Applier = {
   begin: [
     `CHANGE MASTER TO master_host = 'none', relay_log_file = '${replayName}.000001', relay_log_pos = 4`,
-    // Deleting the applied logs frees space for the data that they add.
-    'SET GLOBAL relay_log_purge = ON',
     'START SLAVE SQL_THREAD',
   ],
   end: ['STOP SLAVE', 'RESET SLAVE ALL'],
@@ -50,5 +48,5 @@ export const replayUnder =
       await rm(join(directory, 'multi-master.info'), { force: true });
       return startScratch(directory, { sql, signal, prefix });
     };
-    await applyAndCheck(mariadbApplier, server, restart, last, options);
+    await applyAndCheck(mariadbApplier, directory, server, restart, last, options);
   };

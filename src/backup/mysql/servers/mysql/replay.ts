@@ -54,8 +54,6 @@ const placeSetting = async (directory: string, signal: AbortSignal): Promise<rea
 const applier: Applier = {
   begin: [
     `CHANGE REPLICATION SOURCE TO SOURCE_HOST = 'none', RELAY_LOG_FILE = '${replayName}.000001', RELAY_LOG_POS = 4`,
-    // Deleting the applied logs frees space for the data that they add.
-    'SET GLOBAL relay_log_purge = ON',
     'START REPLICA SQL_THREAD',
   ],
   end: ['STOP REPLICA', 'RESET REPLICA ALL'],
@@ -86,6 +84,6 @@ export const replayOf =
     const all = [...settings, ...poolSetting(options), ...(await placeSetting(directory, signal))];
     const input = { sql, signal, programs };
     const server = await startMysqlScratch(directory, { ...input, settings: all, readsGrantTables: true });
-    await applyAndCheck(applier, server, () => startMysqlScratch(directory, input), last, options);
+    await applyAndCheck(applier, directory, server, () => startMysqlScratch(directory, input), last, options);
     await removeTraces(directory);
   };

@@ -1,8 +1,8 @@
 /** A replay beside a living server leaves that one its room, whatever the binary logs make it write. */
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { expect, it } from 'vitest';
-import { apply } from '../../../../../src/backup/mysql/binlogs/applier.ts';
+import { apply, relayLog } from '../../../../../src/backup/mysql/binlogs/applier.ts';
 import { binlogCatalog } from '../../../../../src/backup/mysql/binlogs/catalog.ts';
 import { replayLogs } from '../../../../../src/backup/mysql/binlogs/replay.ts';
 import { storeLog } from '../../../../../src/backup/mysql/binlogs/store.ts';
@@ -33,12 +33,26 @@ it('aborts while the server applies logs', async () => {
   await expect(
     apply(
       mariadbApplier,
+      top,
       { socket: '/s' },
       { ...gtid('0-1-9'), at: 0, offset: 0 },
       { sql, signal, doing, whileDoing },
     ),
   ).rejects.toThrow('has only 4 GiB left');
   expect(sql.calls.filter(({ statements }) => statements.includes('SHOW SLAVE STATUS'))).toHaveLength(3);
+});
+
+it('deletes the logs that the server has applied, and no other', async () => {
+  const logs = [1, 2, 3, 4].map((n) => relayLog(top, n));
+  for (const path of logs) writeFileSync(path, '');
+  const sql = new AnsweringSql()
+    .on('', [])
+    .on('SHOW SLAVE STATUS', [{ Slave_SQL_Running: 'Yes', Relay_Log_File: basename(relayLog(top, 3)) }])
+    .on('AS position', [{ position: '0-1-7' }]);
+  const options = { sql, signal, doing, whileDoing: () => keepReserve(room(4)) };
+  const last = { ...gtid('0-1-9'), at: 0, offset: 0 };
+  await expect(apply(mariadbApplier, top, { socket: '/s' }, last, options)).rejects.toThrow('4 GiB left');
+  expect(logs.map((path) => existsSync(path))).toEqual([false, false, true, true]);
 });
 
 it('aborts before a part of a log is copied', async () => {
