@@ -2,6 +2,7 @@
 
 import { type Activation, lacksDaemon, withLease } from '../../../guard/door.ts';
 import type { Facts } from '../../../model/facts.ts';
+import type { NoteWrites } from '../../../model/note.ts';
 import { effectOf } from '../../../model/state.ts';
 import type { Want } from '../../../model/want.ts';
 import type { RoleInput } from '../../../protocol/terms/types.ts';
@@ -10,14 +11,17 @@ import { inIncarnation, openingNote, unattachedNote } from './notes.ts';
 import { roleStage } from './role-stages.ts';
 import { effected, note } from './steps.ts';
 
+/** `along`: the service's own notes, which are stored in the same step. */
 export const noteActivation = (
   facts: Facts,
   role: RoleInput,
   epoch: number,
   phase: 'opening' | 'open',
+  along?: NoteWrites,
 ): Want => {
   const { service, local, incarnation } = role;
   const notes = {
+    ...along,
     ...openingNote(service).write({ epoch, start: local.start, phase }),
     ...(phase === 'open' && unattachedNote(service).write(inIncarnation(facts, { epoch }))),
   };

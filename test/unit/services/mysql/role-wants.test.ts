@@ -115,6 +115,12 @@ describe('the recorded primary', () => {
     );
   });
 
+  it('makes the event scheduler due with that note, because the cycle may never have seen it read-only', () => {
+    expect(stepOf(wants(living('i-1', { state: notedAs('opening') }), open), 'opening-open')).toMatchObject({
+      notes: { 'mysql.scheduler': { due: 'read-only' } },
+    });
+  });
+
   it('notes when it was first seen writable in the epoch, for the timeline', () => {
     const effect = { incarnation: 'inc-1', epoch: 1, name: 'open' };
     expect(stepOf(wants(living('i-1'), open), 'opening-open')).toMatchObject({ effect });

@@ -13,7 +13,7 @@ export interface ContentContext extends RoleContext {
   readonly contents: Contents;
   /** `serve`: this server is the writable primary. */
   readonly decision: RoleDecision['kind'];
-  /** This is the first reading since it became writable. */
+  /** It is writable, and that is not noted yet. */
   readonly hasOpened: boolean;
 }
 

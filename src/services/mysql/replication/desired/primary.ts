@@ -14,6 +14,7 @@ import { activate, noteActivation } from '../../../common/replication/activation
 import { accountRules } from '../../accounts/rules.ts';
 import { userStatements } from '../../accounts/statements.ts';
 import { outdatedAccounts } from '../../accounts/wanted.ts';
+import { schedulerNote } from '../../contents/desired/events.ts';
 import { refuseIfFenced } from '../../contents/desired/steps.ts';
 import { notAfter, note, sql, waitFor } from '../../desired/steps.ts';
 import { fencedNote, localLoginNote } from '../../notes.ts';
@@ -205,11 +206,21 @@ const leaveReplica = ({ stage, input, dialect, present }: RoleContext): readonly
   return [sql(stage, 'no-source', input.options.socket, dialect.resetReplication, because)];
 };
 
+/** The cycle, which starts the event scheduler, may not have seen the server read-only: an activation can pass between two cycles. */
+const noteOpen = ({ input, facts, present }: RoleContext, epoch: number): Want =>
+  noteActivation(
+    facts,
+    present.role,
+    epoch,
+    'open',
+    schedulerNote(input.service).write({ due: 'read-only' }),
+  );
+
 export const serveWants = (context: RoleContext, epoch: number, noted: boolean): readonly Want[] => {
   if (isStalled(context.present.server) && replicasToFill(context).length > 0)
     return [fenceWant(context, noReplica)];
   return [
-    ...(noted ? [] : [noteActivation(context.facts, context.present.role, epoch, 'open')]),
+    ...(noted ? [] : [noteOpen(context, epoch)]),
     ...unfence(context),
     ...primaryWaitingWants(context),
     ...leaveReplica(context),
