@@ -1,4 +1,5 @@
 /** Whether replicas keep up with a saturated primary, and what a failover then costs. */
+
 import type { ChildProcess } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ensurePackages } from '../../apt.ts';
@@ -14,6 +15,7 @@ import {
 import { overviewOf, sql } from '../../cluster/look.ts';
 import { primaryHostOf, untilStreamed } from '../../cluster/standing.ts';
 import type { Options, Part, Result } from '../part.ts';
+import { sysbenchProgram } from '../size/sysbench.ts';
 import { tableOf } from '../table.ts';
 import { untilReady } from './gaps.ts';
 
@@ -28,7 +30,7 @@ const sysbench = async ({ bed }: Cluster, primary: Host): Promise<void> => {
 };
 
 const sysbenchOn = (host: Host): readonly string[] => [
-  ...['sysbench', 'oltp_write_only', '--mysql-user=root', '--tables=4', '--table-size=100000'],
+  ...[...sysbenchProgram, 'oltp_write_only', '--mysql-user=root', '--tables=4', '--table-size=100000'],
   `--mysql-socket=/proc/${host.leaderPid()}/root/run/mysqld/mysqld.sock`,
 ];
 

@@ -1,4 +1,5 @@
 /** What the option `statistics` costs: two servers of each kind, with and without it, take turns under sysbench. */
+
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,6 +11,7 @@ import { step } from '../../bed/index.ts';
 import { must } from '../../bed/run.ts';
 import { median, pairwise } from '../measure.ts';
 import type { Part } from '../part.ts';
+import { sysbenchProgram } from '../size/sysbench.ts';
 import { tableOf } from '../table.ts';
 
 const seconds = 3;
@@ -56,7 +58,7 @@ const postgresql = async (counts: boolean): Promise<Running> => {
 const sysbench = ({ login }: Running, workload: string, ...more: readonly string[]): Promise<string> =>
   must(
     [
-      'sysbench',
+      ...sysbenchProgram,
       workload,
       ...login,
       '--table-size=100000',

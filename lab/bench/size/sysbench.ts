@@ -23,11 +23,14 @@ const logins: Readonly<Record<Driver['name'], { readonly driver: string; readonl
   postgresql: { driver: 'pgsql', database: 'postgres' },
 };
 
+/** Threads that load MySQL's login plugin at the same moment fail to log in, so it is loaded before they start. */
+export const sysbenchProgram = ['env', 'LIBMYSQL_PLUGINS=caching_sha2_password', 'sysbench'] as const;
+
 const argvFor = (host: Host, rows: number, pace: readonly string[]): readonly string[] => {
   const { driver, database } = logins[driverOf(host).name];
   const login = Object.entries({ host: host.address, db: database, ...account });
   return [
-    ...['sysbench', 'oltp_write_only', `--db-driver=${driver}`],
+    ...[...sysbenchProgram, 'oltp_write_only', `--db-driver=${driver}`],
     ...login.map(([name, value]) => `--${driver}-${name}=${value}`),
     ...[`--table-size=${rows}`, '--rand-type=uniform', `--threads=${threads}`, ...pace, 'run'],
   ];

@@ -1,9 +1,11 @@
 /** Under a load that the replicas cannot apply, status says what a failover would wait for, and `max_backlog` keeps that below its limit. */
+
 import type { ChildProcess } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ensurePackages } from '../../../lab/apt.ts';
 import type { Host } from '../../../lab/bed/index.ts';
+import { sysbenchProgram } from '../../../lab/bench/size/sysbench.ts';
 import { describeSeen, faultsOf, startLoad } from '../../../lab/client/load.ts';
 import {
   agentYaml,
@@ -44,8 +46,7 @@ const sysbench =
     await sql(primary, 'CREATE DATABASE sbtest');
     const socket = `--mysql-socket=/proc/${primary.leaderPid()}/root/run/mysqld/mysqld.sock`;
     const argv = [
-      // Threads that load this plugin at the same moment fail to log in.
-      ...['env', 'LIBMYSQL_PLUGINS=caching_sha2_password', 'sysbench'],
+      ...sysbenchProgram,
       'oltp_write_only',
       socket,
       '--mysql-user=root',
