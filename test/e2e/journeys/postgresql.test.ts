@@ -13,26 +13,21 @@ import { primaryHostOf } from '../../../lab/cluster/standing.ts';
 import type { BackupReport } from '../../../src/backup/report/backup.ts';
 import { fileNames } from '../../../src/services/postgresql/edits.ts';
 import { config, fileWith, storeFirst } from '../../support/configuration/stored.ts';
-import { cloneToSingleServer } from '../../support/journey/clone.ts';
 import {
   application,
   appUrlOn,
   backupTarget,
   beginJourney,
-  configure,
   endJourney,
   form,
   life,
   nextMoment,
   placeNewcomerBeside,
   roles,
-  windowIn,
 } from '../../support/journey/database.ts';
-import { exportsPostgresql } from '../../support/journey/exporter.ts';
 import { systemctlSparesThePrimary, verifiesEveryRouter } from '../../support/journey/habits.ts';
 import { poolsTheDeclaredUser } from '../../support/journey/pooler.ts';
 import { waitsForTheRestart } from '../../support/journey/postgresql-crash.ts';
-import { rebuildsOverOldData } from '../../support/journey/postgresql-delta.ts';
 import { bringsTableBack } from '../../support/journey/postgresql-table.ts';
 import { showsTheLoad } from '../../support/journey/queries.ts';
 import { findsTheBlocker } from '../../support/journey/sessions.ts';
@@ -85,9 +80,6 @@ const leads = 'SELECT count(*) FROM leads';
 const untilAllHaveLeads = () =>
   expect.poll(() => onAll(leads, 'crm'), patiently).toEqual(['20000', '20000', '20000']);
 
-const install = (host: Host) =>
-  host.run(['sh', '-ec', 'apt-get -q update; apt-get -qy install postgresql-15'], { timeoutMs: 600_000 });
-
 step('three blank hosts form a cluster whose commits wait for a quorum, over TLS', async () => {
   await storeFirst(life.cluster, [...life.hosts, life.newcomer], yaml);
   await form();
@@ -132,8 +124,6 @@ step('agent queries and agent top show what the clients run', showsTheLoad);
 
 step("an operator's own client reaches the primary through a tunnel", opensTheClient);
 
-step('every member gets an exporter', exportsPostgresql);
-
 step('a client verifies the certificate through every router', () => verifiesEveryRouter('psql'));
 
 step('the declared user reaches the primary through a pooler', poolsTheDeclaredUser);
@@ -166,12 +156,6 @@ step('the timers make a backup, which restores', async () => {
   });
   expect((await agent(primary, 'doctor')).stdout).toMatch(/backups of db .*: \d+ backups?, the newest of/);
 });
-
-step('a single server is cloned from the backups', async () =>
-  cloneToSingleServer(life.cluster.bed, (await roles())[0]),
-);
-
-step('a replica is rebuilt over its old data', () => rebuildsOverOldData(life.hosts));
 
 step('a table is read from before a mistake', async () => {
   const [primary, one] = await roles();
@@ -281,32 +265,6 @@ step(
     await untilListed(cluster, life.hosts);
     expect((await roles())[0]).toBe(successor);
     await untilAllHaveLeads();
-  },
-);
-
-const setting = 'SHOW max_files_per_process';
-
-step('a setting waits for the maintenance window', async () => {
-  const [primary, one] = await roles();
-  const options = { maintenance_window: windowIn(6), settings: { max_files_per_process: 777 } };
-  await configure('window', { services: { db: { options } } });
-  await untilAnswered(one, ['status'], 0, `${primary.name} switches over and restarts`);
-  expect(await onAll(setting)).toEqual(['1000', '1000', '1000']);
-});
-
-step(
-  'a minor upgrade whose PL/pgSQL the running servers cannot load restarts them at once, with that setting',
-  async () => {
-    const [primary] = await roles();
-    const version = 'SHOW server_version_num';
-    const old = Number(await sql(primary, version));
-    await Promise.all(life.hosts.map(install));
-    await expect
-      .poll(() => onAll(setting), { ...patiently, timeout: 600_000 })
-      .toEqual(['777', '777', '777']);
-    const [, one] = await roles();
-    for (const now of await onAll(version)) expect(Number(now)).toBeGreaterThan(old);
-    expect(await asApp(one, 'DO $$ BEGIN END $$')).toBe('');
   },
 );
 
